@@ -80,12 +80,12 @@ public final class StudentImplementation {
   }
 
   /**
-   * Returns the student's files, without the tests. The files of "your own Raft" are graded apart,
-   * so that a mistake in them does not stop the exercises.
+   * Returns the student's files that can belong to the exercises. The files of "your own Raft" are
+   * graded apart, so that a mistake in them does not stop the exercises.
    */
   public static List<Path> files(Lesson lesson) throws IOException {
     try (Stream<Path> all = Files.walk(root(lesson))) {
-      return all.filter(file -> file.getFileName().toString().matches("My\\w*(?<!Test)\\.java"))
+      return all.filter(file -> file.getFileName().toString().matches("\\w+(?<!Test)\\.java"))
           .filter(file -> !file.toString().replace('\\', '/').contains("raftlessons/emptypage/"))
           .filter(file -> !file.endsWith("MyRaft.java"))
           .sorted()

@@ -161,6 +161,9 @@ class SubmittedStoreTest {
     write("ann/MyIngress.java", "class MyIngress { MyCall call; MyArchive shared; }");
     write("ann/MyCall.java", "broken");
     write("ann/MyArchive.java", "package io.raftlessons.cluster.log;\nclass MyArchive {}");
+    write(
+        "ann/MySequencer.java",
+        "package io.raftlessons.cluster.log; class MySequencer { MyArchive helper; }");
     Lesson lesson = Lesson.current();
     Path staged = root.resolve("staged");
     Submission.stage(lesson, List.of(root.resolve("in/ann")), staged);

@@ -145,6 +145,23 @@ public final class MutantCompiler implements AutoCloseable {
                 .collect(Collectors.joining(" ")));
   }
 
+  /** Returns the errors that some files have in a release of Java, which this JDK must know. */
+  public List<Diagnostic<? extends JavaFileObject>> errorsIn(
+      int release, Map<String, String> sources) {
+    DiagnosticCollector<JavaFileObject> messages = new DiagnosticCollector<>();
+    List<Source> units = new ArrayList<>();
+    sources.forEach((file, text) -> units.add(new Source(file, text)));
+    List<String> options =
+        List.of("--release", Integer.toString(release), "-proc:none", "-nowarn", "-implicit:none");
+    // Only call() closes the library of the release, which javac opens for each task.
+    compiler
+        .getTask(new StringWriter(), new InMemory(files), messages, options, null, units)
+        .call();
+    return messages.getDiagnostics().stream()
+        .filter(message -> message.getKind() == Diagnostic.Kind.ERROR)
+        .toList();
+  }
+
   /** Returns a task that parses a file, whatever errors it has. */
   public static JavacTask parser(String file, String text) {
     return (JavacTask)

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Loads all classes of the project itself: the classes of a mutant from memory, and all others,
@@ -26,12 +27,24 @@ public final class MutantLoader extends ClassLoader {
    */
   public MutantLoader(Map<String, byte[]> mutant, ClassLoader parent) {
     super("mutant", parent);
-    this.mutant = Map.copyOf(mutant);
+    this.mutant = new ConcurrentHashMap<>(mutant);
+  }
+
+  /**
+   * Adds a class that this loader defines when the class is first used.
+   *
+   * @throws IllegalArgumentException if the class path has a class with this name
+   */
+  public void add(String name, byte[] classFile) {
+    if (getResource(name.replace('.', '/') + ".class") != null) {
+      throw new IllegalArgumentException("the class " + name + " exists already. Rename yours");
+    }
+    mutant.put(name, classFile);
   }
 
   @Override
   protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-    if (!name.startsWith(OURS) || (name.contains(GENERATED) && !mutant.containsKey(name))) {
+    if (!mutant.containsKey(name) && (!name.startsWith(OURS) || name.contains(GENERATED))) {
       return super.loadClass(name, resolve);
     }
     synchronized (getClassLoadingLock(name)) {

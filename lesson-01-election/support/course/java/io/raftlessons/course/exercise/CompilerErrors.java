@@ -3,7 +3,6 @@ package io.raftlessons.course.exercise;
 import com.sun.source.util.JavacTask;
 import io.raftlessons.course.DoesNotCompileException;
 import io.raftlessons.course.Lesson;
-import io.raftlessons.course.StudentImplementation;
 import io.raftlessons.course.TextFile;
 import io.raftlessons.course.compiler.MutantCompiler;
 import java.io.IOException;
@@ -63,7 +62,7 @@ public final class CompilerErrors extends RuntimeException {
 
   /** Returns the errors as javac prints them; empty if the files compile. */
   static List<String> of(Lesson lesson) throws IOException {
-    return of(StudentImplementation.files(lesson));
+    return of(ExerciseFiles.in(lesson).stream().map(file -> Path.of(file.path())).toList());
   }
 
   private static List<String> of(List<Path> paths) throws IOException {

@@ -1,25 +1,23 @@
 package io.raftlessons.course.exercise;
 
-import io.raftlessons.course.Lesson;
 import io.raftlessons.course.RefusedFilesException;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
  * Decides which files make up a student's own Raft. {@code ./lab raft} and the instructor's grader
  * both use this class, so they compile the same files.
  *
- * <p>The files are MyRaft.java, in lesson 5 also MyStore.java, and the helpers that these files
- * use. A helper lies beside MyRaft.java, or declares the package of MyRaft. Tests and copies of the
- * course's own classes are never helpers. MyIngress.java and MyArchive.java of lesson 5 need no
- * Raft, and each has its helpers by the same rule.
+ * <p>The files are MyRaft.java, in lesson 5 also MyStore.java, and their {@linkplain HelperSearch
+ * helpers}. A helper that lies beside MyRaft.java, or declares the package of the lesson, needs no
+ * import. MyIngress.java and MyArchive.java of lesson 5 need no Raft, and each has its helpers by
+ * the same rule.
  */
 public final class OwnRaftFiles {
   public static final String MY_RAFT = "MyRaft.java";
@@ -59,20 +57,75 @@ public final class OwnRaftFiles {
    * imports and layout are ignored. Lesson 1's file counts until lesson 2's file is changed.
    */
   public static boolean isChanged(SourceFile myRaft) {
-    List<String> tokens = new JavaTokens(myRaft.text()).until("");
+    List<String> tokens = myRaft.tokens();
     return !tokens
         .subList(tokens.indexOf("class") + 1, tokens.size())
         .equals(new JavaTokens(STARTER).until(""));
   }
 
-  /** Returns the rule of the lesson whose MyRaft.java counts among the files of a submission. */
-  public OwnRaftFiles countingIn(List<SourceFile> all) throws IOException {
-    OwnRaftFiles first = new OwnRaftFiles("1");
-    return lesson.equals("2") && !hasChangedRaft(all) && first.hasChangedRaft(all) ? first : this;
+  /**
+   * Returns a main file and its helpers by their paths below a source root, or no file if there is
+   * no such main file. In lesson 2, these can be the files of lesson 1.
+   *
+   * @param all files in any directories
+   * @throws RefusedFilesException if there are two versions of a file, and neither is recognizable
+   *     as a stray copy
+   */
+  public Map<String, String> solution(String name, List<SourceFile> all, FileChoice choice)
+      throws IOException {
+    if (lesson.equals("2")) {
+      // A student who works in a browser may add the downloaded file to an untouched clone.
+      List<SourceFile> withoutStarters =
+          all.stream().filter(file -> !file.name().equals(MY_RAFT) || isChanged(file)).toList();
+      for (List<SourceFile> files : List.of(all, withoutStarters)) {
+        for (OwnRaftFiles rule : List.of(this, new OwnRaftFiles("1"))) {
+          Optional<SourceFile> begun = rule.main(name, files).filter(OwnRaftFiles::isChanged);
+          if (begun.isPresent()) {
+            return rule.texts(rule.main(name, all, begun.get()::equals, choice), all, choice);
+          }
+        }
+      }
+    }
+    return texts(main(name, all, file -> true, choice), all, choice);
   }
 
-  private boolean hasChangedRaft(List<SourceFile> all) throws IOException {
-    return main(MY_RAFT, all).filter(OwnRaftFiles::isChanged).isPresent();
+  private Map<String, String> texts(
+      Optional<SourceFile> main, List<SourceFile> all, FileChoice choice) throws IOException {
+    Map<String, String> texts = new TreeMap<>();
+    if (main.isPresent()) {
+      if (hasCopiedPackage(main.get())) {
+        choice.addNote(
+            "%s counts for lesson %s because of its folder, although its package is %s"
+                .formatted(main.get().path(), lesson, main.get().packageName()));
+      }
+      textsByName(usedBy(main.get(), all, choice))
+          .forEach((name, text) -> texts.put(packagePath() + "/" + name, text));
+    }
+    return texts;
+  }
+
+  /** Returns the texts of files by name. A name that is taken gets the folders of its package. */
+  public static Map<String, String> textsByName(List<SourceFile> files) {
+    Map<String, String> texts = new TreeMap<>();
+    for (SourceFile file : files) {
+      texts.put(texts.containsKey(file.name()) ? file.pathInSources() : file.name(), file.text());
+    }
+    return texts;
+  }
+
+  /**
+   * Returns whether a file lies in the folder of lesson 1 or 2, but declares the package of the
+   * other one. Both lessons run such a class, and its folder decides to which it belongs.
+   */
+  private boolean hasCopiedPackage(SourceFile file) {
+    List<String> shared = List.of(PACKAGE, PACKAGE + ".lesson1");
+    return isInFolder(file)
+        && !isOfThisLesson(file)
+        && shared.containsAll(List.of(packageName, file.packageName()));
+  }
+
+  private boolean isInFolder(SourceFile file) {
+    return file.directory().endsWith(packagePath() + "/");
   }
 
   /** Returns whether a file declares the package of the own Raft of any lesson. */
@@ -100,8 +153,22 @@ public final class OwnRaftFiles {
    * Returns whether a file is a version of one of the {@link #standaloneFiles}. A wrong package
    * counts too, so that the student learns of that mistake. A helper of an exercise does not count.
    */
-  public boolean isStandalone(SourceFile file) {
+  private boolean isStandalone(SourceFile file) {
     return standaloneFiles().contains(file.name()) && !isInPackageOfExercises(file);
+  }
+
+  /** Returns the warning about a main file that {@link #hasCopiedPackage}, or no warning. */
+  public List<String> packageWarnings(SourceFile main) {
+    if (!hasCopiedPackage(main)) {
+      return List.of();
+    }
+    return List.of(
+        String.format(
+            Locale.ROOT,
+            "warning: %s:%d has the package of another lesson, so the grader may take the wrong file. Write 'package %s;'",
+            main.name(),
+            main.lineOfPackage(),
+            packageName));
   }
 
   /** Returns the directory of the files below a source root. */
@@ -117,17 +184,23 @@ public final class OwnRaftFiles {
    *     copy
    */
   public Optional<SourceFile> main(String name, List<SourceFile> all) throws IOException {
-    List<SourceFile> named =
+    return main(name, all, file -> true, new FileChoice());
+  }
+
+  private Optional<SourceFile> main(
+      String name, List<SourceFile> all, Predicate<SourceFile> preferred, FileChoice choice)
+      throws IOException {
+    Predicate<SourceFile> canRun = file -> isOfThisLesson(file) || hasCopiedPackage(file);
+    List<SourceFile> versions =
         all.stream()
-            .filter(
-                file -> file.name().equals(name) && (isOfThisLesson(file) || isStandalone(file)))
+            .filter(file -> file.name().equals(name) && (canRun.test(file) || isStandalone(file)))
             .toList();
-    List<SourceFile> versions = prefer(named, this::isOfThisLesson);
     if (versions.isEmpty()) {
       return Optional.empty();
     }
-    String usual = "src/exercise/java/" + packagePath() + "/";
-    return Optional.of(original(prefer(versions, file -> file.directory().endsWith(usual))));
+    Predicate<SourceFile> isReadByLab = file -> isInFolder(file) && file.isInExerciseRoot();
+    return Optional.of(
+        choice.among(versions, List.of(preferred, canRun, isReadByLab, this::isInFolder)));
   }
 
   /**
@@ -137,95 +210,15 @@ public final class OwnRaftFiles {
    *     stray copy
    */
   public List<SourceFile> usedBy(SourceFile main, List<SourceFile> all) throws IOException {
-    Predicate<SourceFile> isBeside = file -> file.directory().equals(main.directory());
-    List<SourceFile> unused = new ArrayList<>();
-    for (SourceFile file : all) {
-      if (!file.name().equals(main.name())
-          && !file.name().endsWith("Test.java")
-          && (isBeside.test(file) || isOfThisLesson(file))
-          && !isOfCourse(file)) {
-        unused.add(file);
-      }
-    }
-    List<SourceFile> used = new ArrayList<>(List.of(main));
-    Set<String> declared = new HashSet<>(main.topLevelTypes());
-    for (int i = 0; i < used.size(); i++) {
-      Set<String> words = new TreeSet<>(used.get(i).tokens());
-      if (lesson.equals("5") && main.name().equals(MY_RAFT)) {
-        words.add("MyStore");
-      }
-      Set<String> offered = typesIn(unused);
-      for (String word : words) {
-        List<SourceFile> versions =
-            offered.contains(word) && !declared.contains(word) ? filesOf(word, unused) : List.of();
-        if (!versions.isEmpty()) {
-          List<SourceFile> nearest = prefer(versions, isBeside);
-          SourceFile helper = original(prefer(nearest, file -> file.name().equals(word + ".java")));
-          used.add(helper);
-          declared.addAll(helper.topLevelTypes());
-          unused.removeIf(file -> file.name().equals(helper.name()));
-        }
-      }
-    }
-    return used;
+    return usedBy(main, all, new FileChoice());
   }
 
-  private static Set<String> typesIn(List<SourceFile> files) {
-    Set<String> types = new HashSet<>();
-    files.forEach(file -> types.addAll(typesOf(file)));
-    return types;
-  }
-
-  private static List<SourceFile> filesOf(String type, List<SourceFile> files) {
-    return files.stream().filter(file -> typesOf(file).contains(type)).toList();
-  }
-
-  /** Includes the name of the file, so that the compiler reports a broken declaration. */
-  private static Set<String> typesOf(SourceFile file) {
-    Set<String> types = new HashSet<>(file.topLevelTypes());
-    types.add(file.name().replace(".java", ""));
-    return types;
-  }
-
-  /** Returns whether the course has a class with the package and the name of a file. */
-  private static boolean isOfCourse(SourceFile file) throws IOException {
-    if (!file.packageName().matches("io\\.raftlessons(\\.\\w+){1,9}")) {
-      return false;
-    }
-    String path = file.packageName().replace('.', '/') + "/" + file.name();
-    for (Lesson each : Lesson.all()) {
-      for (String root : List.of("src/main/java", "src/compat/java", "src/test/java")) {
-        if (Files.exists(each.directory().resolve(root).resolve(path))) {
-          return true;
-        }
-      }
-    }
-    return false;
-  }
-
-  /** Ignores stray copies, such as {@code backup/MyRaft.java} and {@code MyRaft (1).java}. */
-  private static SourceFile original(List<SourceFile> versions) throws IOException {
-    List<SourceFile> outermost =
-        prefer(
-            versions,
-            file ->
-                versions.stream()
-                    .allMatch(other -> other.directory().startsWith(file.directory())));
-    List<SourceFile> left = prefer(outermost, SourceFile::hasPlainName);
-    SourceFile first = left.get(0);
-    for (SourceFile other : left) {
-      if (!other.text().equals(first.text())) {
-        throw new RefusedFilesException(
-            "there are two versions of %s: %s and %s. Remove one of them"
-                .formatted(first.name(), first.path(), other.path()));
-      }
-    }
-    return first;
-  }
-
-  /** Returns the files that meet a condition, or all files if none does. */
-  private static List<SourceFile> prefer(List<SourceFile> files, Predicate<SourceFile> condition) {
-    List<SourceFile> preferred = files.stream().filter(condition).toList();
-    return preferred.isEmpty() ? files : preferred;
+  private List<SourceFile> usedBy(SourceFile main, List<SourceFile> all, FileChoice choice)
+      throws IOException {
+    Predicate<SourceFile> needsNoImport =
+        file -> file.directory().equals(main.directory()) || isOfThisLesson(file);
+    boolean needsStore = lesson.equals("5") && main.name().equals(MY_RAFT);
+    return new HelperSearch(List.of(main), all, needsNoImport, choice)
+        .files(needsStore ? Set.of("MyStore") : Set.of());
   }
 }

@@ -1,6 +1,7 @@
 package io.raftlessons.course.exercise;
 
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -12,13 +13,25 @@ import java.util.regex.Pattern;
  * @param path the place of the file, with slashes or backslashes
  */
 public record SourceFile(String path, String text) {
+  /** The size of the largest file that the grader reads. */
+  public static final int MAX_BYTES = 1 << 20;
+
+  /** The source root of a student's files in a lesson. */
+  static final String EXERCISE_ROOT = "src/exercise/java/";
+
   /**
    * Matches the name of a Java file. Moodle and Canvas may add the student's name before the name
    * of the file, and a number after it to distinguish two uploads, as in {@code
-   * doejane_12_34_MyElection-1.java}.
+   * doejane_12_34_MyElection-1.java}. Browsers add such numbers too.
    */
   private static final Pattern JAVA =
-      Pattern.compile("(?:.+_(?:\\d+|file)_)?(\\w+?)(?:[- ]\\(?\\d+\\)?)?\\.java");
+      Pattern.compile("(?:.+_(?:\\d+|file)_)?(\\w+?)(?:[- (]\\(?\\d+\\)?){0,3}\\.java");
+
+  private static final Pattern SOURCE_ROOT =
+      Pattern.compile("(.*/)?(src/\\w+|support/[\\w/-]+)/java/");
+
+  /** Matches a package whose name every file system accepts as a path. */
+  private static final Pattern USUAL_PACKAGE = Pattern.compile("\\w{1,50}(\\.\\w{1,50}){0,9}");
 
   private static final Set<String> TYPE_KEYWORDS = Set.of("class", "interface", "enum", "record");
 
@@ -39,10 +52,35 @@ public record SourceFile(String path, String text) {
     return tokens.next().equals("package") ? String.join("", tokens.until(";")) : "";
   }
 
+  /** Returns the number of the line of the first token, which declares the package. */
+  int lineOfPackage() {
+    JavaTokens tokens = new JavaTokens(text);
+    tokens.next();
+    return (int) text.substring(0, tokens.position()).lines().count();
+  }
+
   /** Returns the directory with slashes, of which the last one ends it; "" at the top level. */
   String directory() {
     String slashes = path.replace('\\', '/');
     return slashes.substring(0, slashes.lastIndexOf('/') + 1);
+  }
+
+  /** Returns the path that the package and the name of this file give it below a source root. */
+  public String pathInSources() {
+    String declared = packageName();
+    return USUAL_PACKAGE.matcher(declared).matches()
+        ? declared.replace('.', '/') + "/" + name()
+        : name();
+  }
+
+  /** Returns the directory up to a source root such as "src/main/java/"; "" outside of one. */
+  String sourceRoot() {
+    Matcher root = SOURCE_ROOT.matcher(directory());
+    return root.lookingAt() ? root.group() : "";
+  }
+
+  boolean isInExerciseRoot() {
+    return sourceRoot().endsWith(EXERCISE_ROOT);
   }
 
   boolean hasPlainName() {
@@ -50,8 +88,8 @@ public record SourceFile(String path, String text) {
   }
 
   /** Returns all tokens outside of comments. */
-  Set<String> tokens() {
-    return new HashSet<>(new JavaTokens(text).until(""));
+  List<String> tokens() {
+    return new JavaTokens(text).until("");
   }
 
   /** Returns the simple names of the types that are not nested in another type. */
@@ -59,7 +97,7 @@ public record SourceFile(String path, String text) {
     Set<String> types = new HashSet<>();
     int depth = 0;
     String previous = "";
-    for (String token : new JavaTokens(text).until("")) {
+    for (String token : tokens()) {
       if (token.equals("{")) {
         depth++;
       } else if (token.equals("}")) {

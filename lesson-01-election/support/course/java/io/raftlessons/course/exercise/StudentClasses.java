@@ -6,6 +6,7 @@ import io.raftlessons.course.Lesson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.invoke.MethodHandles;
+import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Optional;
@@ -74,8 +75,15 @@ public final class StudentClasses {
   }
 
   private static void define(Lesson lesson, Map<String, byte[]> classes, ClassLoader loader) {
-    ArrayDeque<String> left = new ArrayDeque<>(classes.keySet());
+    ArrayDeque<String> left = new ArrayDeque<>();
     Map<String, MethodHandles.Lookup> packages = packages(lesson, loader);
+    for (Map.Entry<String, byte[]> type : classes.entrySet()) {
+      if (packages.containsKey(packageOf(type.getKey()))) {
+        left.add(type.getKey());
+      } else {
+        addHelper(type.getKey(), type.getValue(), loader);
+      }
+    }
     for (int failures = 0; !left.isEmpty() && failures < 2 * classes.size(); ) {
       String name = left.remove();
       try {
@@ -89,6 +97,23 @@ public final class StudentClasses {
       } catch (IllegalAccessException e) {
         throw new IllegalStateException(e);
       }
+    }
+  }
+
+  /** Gives the grader's {@code MutantLoader} a class for whose package there is no lookup. */
+  private static void addHelper(String name, byte[] classFile, ClassLoader loader) {
+    try {
+      // That loader has defined its own copy of the class MutantLoader, so a cast would fail.
+      loader
+          .getClass()
+          .getMethod("add", String.class, byte[].class)
+          .invoke(loader, name, classFile);
+    } catch (InvocationTargetException e) {
+      throw new IllegalStateException(e.getCause());
+    } catch (ReflectiveOperationException otherLoader) {
+      throw new IllegalStateException(
+          "only ./lab can run " + name + ". Move it into the package of the class that uses it",
+          otherLoader);
     }
   }
 

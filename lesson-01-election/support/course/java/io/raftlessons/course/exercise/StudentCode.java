@@ -10,12 +10,10 @@ import io.raftlessons.course.DoesNotCompileException;
 import io.raftlessons.course.ExerciseId;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.StudentImplementation;
-import io.raftlessons.course.TextFile;
 import io.raftlessons.course.Todo;
 import io.raftlessons.course.compiler.MutantCompiler;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -86,11 +84,8 @@ public final class StudentCode {
    */
   public static StudentCode compile(Lesson lesson) {
     try {
-      Path root = StudentImplementation.root(lesson);
       Map<String, String> texts = new TreeMap<>();
-      for (Path file : StudentImplementation.files(lesson)) {
-        texts.put(root.relativize(file).toString().replace('\\', '/'), TextFile.readString(file));
-      }
+      ExerciseFiles.in(lesson).forEach(file -> texts.put(file.pathInSources(), file.text()));
       StudentCode code = new StudentCode(lesson);
       Predicate<ExerciseId> replaced = StudentImplementation.replaced();
       Map<String, byte[]> compiled = compile(texts);

@@ -90,6 +90,7 @@ public final class AllowedInSubmissions {
           "java.io.IOException",
           "java.io.InterruptedIOException",
           "java.io.PrintStream",
+          "java.io.Serializable",
           "java.io.UncheckedIOException",
           "java.io.UnsupportedEncodingException",
           "java.nio.ByteBuffer",

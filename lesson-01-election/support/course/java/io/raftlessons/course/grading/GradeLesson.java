@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -65,12 +66,17 @@ public final class GradeLesson {
     // reported when this thread needs the classes.
     CompletableFuture.runAsync(() -> StudentCode.compile(Lesson.current()));
     PrintStream progress = System.err; // a run of tests replaces System.err
+    long start = System.nanoTime();
     GradeReport report = report(first -> first.lines().forEach(progress::println));
     if (report.score().isPresent()) {
       Path directory = Path.of("target/score").toAbsolutePath();
       ScoreFiles.write(directory, report.score().get(), report.lines());
     }
     withProgress(report).forEach(out::println);
+    if (!report.rows().isEmpty()) {
+      GraderWarnings.ofTime(Duration.ofNanos(System.nanoTime() - start)).forEach(out::println);
+      GraderWarnings.ofExercises(Lesson.current()).forEach(out::println);
+    }
     return report.passed();
   }
 

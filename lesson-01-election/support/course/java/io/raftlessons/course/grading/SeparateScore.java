@@ -22,7 +22,8 @@ import java.util.regex.Pattern;
  *
  * @param key the {@link SeparateExercise#key} of the exercise
  * @param report the lines for the student, of which the last one has the points
- * @param note why the files were not graded, or "" if they were graded
+ * @param note why the files were not graded, and which versions of them the grader chose; usually
+ *     ""
  * @param figures the columns of a leaderboard by their names, in their order. Lower numbers are
  *     better, and a text such as "more than 300" has no rank. No text contains "=" or ";"
  */
@@ -147,6 +148,16 @@ public record SeparateScore(
     }
     report.add(exercise.title() + ": " + points + " of 100 points");
     return new SeparateScore(exercise.key(), points, report, String.join("; ", notes));
+  }
+
+  /** Returns the same score with sentences about its files, in the report and in the note. */
+  public SeparateScore withNotes(List<String> sentences) {
+    List<String> lines = new ArrayList<>();
+    sentences.forEach(sentence -> lines.add("Note: " + sentence));
+    lines.addAll(report);
+    List<String> notes = new ArrayList<>(note.isEmpty() ? List.of() : List.of(note));
+    notes.addAll(sentences);
+    return new SeparateScore(key, points, lines, String.join("; ", notes), figures);
   }
 
   /** Returns the line of the report that has the points. */

@@ -12,6 +12,7 @@ import io.raftlessons.course.bugs.ZooJvm;
 import io.raftlessons.course.compiler.MutantCompiler;
 import io.raftlessons.course.grading.GradedTest;
 import io.raftlessons.course.grading.GradedTests;
+import io.raftlessons.course.grading.GraderWarnings;
 import io.raftlessons.course.hunt.Hunt;
 import io.raftlessons.course.testrun.Outcome;
 import java.io.IOException;
@@ -54,11 +55,17 @@ record BugCommands(Lesson lesson, PrintStream out) {
               + ": you have no tests yet. Write files named My...Test.java beside your classes");
       return;
     }
+    long start = System.nanoTime();
     try (ZooJvm jvm = new ZooJvm(lesson.directory(), Duration.ofSeconds(10))) {
-      new Hunt(lesson, jvm)
-          .run(exercises, tests, Duration.ofMinutes(10))
-          .lines()
-          .forEach(out::println);
+      Hunt.Result result = new Hunt(lesson, jvm).run(exercises, tests, Duration.ofMinutes(10));
+      result.lines().forEach(out::println);
+      GraderWarnings.ofTime(Duration.ofNanos(System.nanoTime() - start)).forEach(out::println);
+      for (Path test : tests) {
+        String type = "." + String.valueOf(test.getFileName()).replace(".java", "#");
+        if (result.counted().stream().anyMatch(method -> method.contains(type))) {
+          GraderWarnings.ofFiles(test).forEach(out::println);
+        }
+      }
     }
   }
 

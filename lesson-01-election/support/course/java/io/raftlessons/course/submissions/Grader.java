@@ -11,6 +11,7 @@ import io.raftlessons.course.exercise.StudentPart;
 import io.raftlessons.course.grading.FollowUpFailures;
 import io.raftlessons.course.grading.GradedTest;
 import io.raftlessons.course.grading.GradedTests;
+import io.raftlessons.course.grading.GraderWarnings;
 import io.raftlessons.course.grading.Score;
 import io.raftlessons.course.grading.SeparateExercise;
 import io.raftlessons.course.grading.SeparateExercise.Part;
@@ -50,7 +51,7 @@ public final class Grader {
     public static Limits usual() {
       return new Limits(
           Duration.ofSeconds(Integer.getInteger("grade.test.seconds", 60)),
-          Duration.ofSeconds(Integer.getInteger("grade.seconds", 300)),
+          Duration.ofSeconds(Integer.getInteger("grade.seconds", GraderWarnings.SECONDS_FOR_PART)),
           System.getProperty("grade.heap", "512m"));
     }
   }
@@ -210,7 +211,7 @@ public final class Grader {
                   new Outcome(
                       SeparateScore.JOB, Colour.RED, 0, "the submission exceeded its time limit"));
       requireVerdict(outcome);
-      return SeparateScore.of(exercise, part, outcome);
+      return SeparateScore.of(exercise, part, outcome).withNotes(staged.notes());
     }
   }
 
@@ -224,6 +225,7 @@ public final class Grader {
                 "-XX:+ExitOnOutOfMemoryError",
                 GarbageCollector.option(),
                 "-XX:TieredStopAtLevel=1",
+                "-Dfile.encoding=UTF-8", // as in ./lab, whatever the locale of this machine is
                 "-ea"));
     options.addAll(settings);
     return new ZooJvm(
@@ -254,7 +256,7 @@ public final class Grader {
       return score(name, none(String.valueOf(e.getMessage())));
     }
     if (submission.missing().size() == StudentPart.of(lesson).size()) {
-      return score(name, none(submission.whatIsMissing()));
+      return score(name, none(submission.whatIsMissing())).with(submission.notes());
     }
     List<String> warnings = new ArrayList<>(submission.warnings());
     return score(name, run(submission, warnings)).with(warnings);

@@ -52,6 +52,15 @@ record StagedPart(Path work, String file) {
         : Optional.empty();
   }
 
+  /** Returns the file with a line for each choice between versions of the part's files. */
+  Path notesFile() {
+    return work.resolve(file + ".notes");
+  }
+
+  List<String> notes() throws IOException {
+    return Files.exists(notesFile()) ? Files.readAllLines(notesFile()) : List.of();
+  }
+
   /** Returns the source root from which the part is compiled. */
   Path root() {
     return Files.isDirectory(ownRoot()) ? ownRoot() : work;

@@ -2,6 +2,8 @@ package io.raftlessons.course.submissions;
 
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.RefusedFilesException;
+import io.raftlessons.course.exercise.ExerciseFiles;
+import io.raftlessons.course.exercise.FileChoice;
 import io.raftlessons.course.exercise.OwnRaftFiles;
 import io.raftlessons.course.exercise.SourceFile;
 import io.raftlessons.course.exercise.Starter;
@@ -13,10 +15,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * The files that a student submitted for a lesson. These files are recognized by their names, in
@@ -25,22 +23,20 @@ import java.util.regex.Pattern;
  * @param exercises the source root that contains the student's classes, and the starters of the
  *     classes that were not submitted
  * @param missing the names of the files that were not submitted
- * @param tests the names of the student's own tests, such as {@code MyElectionTest}, which are
- *     beside the classes
- * @param others the names of all other submitted files
+ * @param found the names of the submitted files that do not belong to the exercises
+ * @param notes the choices between versions of a file, and the files that could not be read
  */
 public record Submission(
-    Path exercises, List<String> missing, List<String> tests, List<String> others) {
+    Path exercises, List<String> missing, List<String> found, List<String> notes) {
   /** The start of the message about files that were not submitted. */
   static final String MISSING = "missing: ";
 
   private static final int MAX_NAMES = 5;
-  private static final Pattern PACKAGE = Pattern.compile("(?m)^package (io\\.raftlessons[\\w.]*);");
 
   public Submission {
     missing = List.copyOf(missing);
-    tests = List.copyOf(tests);
-    others = List.copyOf(others);
+    found = List.copyOf(found);
+    notes = List.copyOf(notes);
   }
 
   /**
@@ -48,85 +44,82 @@ public record Submission(
    *
    * @param sources directories, zip files and single files
    * @param exercises the source root
-   * @throws RefusedFilesException if a file is damaged or too large, or if it has two versions
+   * @throws RefusedFilesException if no file can be read, or if a file of the exercises has two
+   *     versions
    */
   public static Submission stage(Lesson lesson, List<Path> sources, Path exercises)
       throws IOException {
-    SubmittedFiles submitted = SubmittedFiles.read(lesson.number(), sources);
-    // The separate exercises come first, so that they are graded even if other files are refused.
-    Set<String> ofStandalone = stageStandalone(submitted, exercises);
-    // Lesson 1's Raft belongs to lesson 2's grader, and must not affect lesson 1's exercises.
-    Map<String, String> ownRaft =
-        SeparateExercise.of(lesson).isEmpty() ? Map.of() : submitted.ownRaft();
-    for (Map.Entry<String, String> file : ownRaft.entrySet()) {
-      write(exercises.resolve(file.getKey()), file.getValue());
+    SubmittedFiles submitted = SubmittedFiles.read(sources);
+    List<SourceFile> all = submitted.javaFiles();
+    // The other parts come first, so that they are graded even if the exercises are refused.
+    stageSeparateExercises(lesson, all, exercises);
+    FileChoice choice = new FileChoice();
+    List<SourceFile> graded = new ArrayList<>(ExerciseFiles.testsAmong(all, lesson, choice));
+    for (SourceFile test : graded) {
+      write(exercises.resolve(test.pathInSources()), test.text());
     }
-    Map<String, String> texts = submitted.texts();
-    ownRaft.keySet().forEach(path -> texts.remove(path.substring(path.lastIndexOf('/') + 1)));
-    texts.keySet().removeAll(ofStandalone);
+    for (SourceFile file : ExerciseFiles.among(all, lesson, choice)) {
+      // The exercises are compiled without the files in the folders of the own Raft.
+      write(exercises.resolve(file.pathInSources().replace("/emptypage/", "/")), file.text());
+      graded.add(file);
+    }
     List<String> missing = new ArrayList<>();
     for (StudentPart part : StudentPart.of(lesson)) {
-      if (!texts.containsKey(part.name() + ".java")) {
+      if (ExerciseFiles.versionsOf(part, all).isEmpty()) {
         missing.add(part.name() + ".java");
         write(exercises.resolve(part.file()), Starter.of(part)); // other files may use this class
       }
     }
-    List<String> tests = new ArrayList<>();
-    List<String> others = new ArrayList<>(submitted.others());
-    Set<String> ofOtherLessons = filesOfOtherLessons(lesson);
-    for (Map.Entry<String, String> file : texts.entrySet()) {
-      if (ofOtherLessons.contains(file.getKey())) {
-        others.add(file.getKey());
-        continue;
-      }
-      if (file.getKey().endsWith("Test.java")) {
-        tests.add(file.getKey().replace(".java", ""));
-      }
-      Matcher declared = PACKAGE.matcher(file.getValue());
-      String directory = declared.find() ? declared.group(1).replace('.', '/') : "";
-      write(exercises.resolve(directory).resolve(file.getKey()), file.getValue());
-    }
-    return new Submission(exercises, missing, tests, others);
+    List<String> found = new ArrayList<>(submitted.names());
+    found.removeAll(graded.stream().map(SourceFile::name).toList());
+    List<String> notes = new ArrayList<>(submitted.problems());
+    notes.addAll(choice.notes());
+    return new Submission(exercises, missing, found, notes);
   }
 
-  /**
-   * Copies each class that needs no Raft into a source root of its own. Returns the names of the
-   * copied files that are not compiled with the exercises.
-   */
-  private static Set<String> stageStandalone(SubmittedFiles submitted, Path exercises)
+  private static void stageSeparateExercises(Lesson lesson, List<SourceFile> all, Path exercises)
       throws IOException {
-    Set<String> names = new TreeSet<>();
-    for (String main : submitted.standaloneFiles()) {
+    OwnRaftFiles rule = new OwnRaftFiles(lesson.number());
+    for (String main : rule.standaloneFiles()) {
       StagedPart part = new StagedPart(exercises, main);
-      try {
-        List<SourceFile> solution = submitted.solution(main);
-        for (Map.Entry<String, String> file : submitted.byPath(solution).entrySet()) {
-          write(part.ownRoot().resolve(file.getKey()), file.getValue());
-        }
-        solution.stream()
-            .filter(file -> !OwnRaftFiles.isInPackageOfExercises(file))
-            .forEach(file -> names.add(file.name()));
-      } catch (RefusedFilesException twoVersions) {
-        write(part.refusalFile(), String.valueOf(twoVersions.getMessage()));
+      stagePart(rule, all, part, part.ownRoot());
+    }
+    // Lesson 1's Raft belongs to lesson 2's grader.
+    if (SeparateExercise.of(lesson).isEmpty()) {
+      return;
+    }
+    StagedPart raft = new StagedPart(exercises, OwnRaftFiles.MY_RAFT);
+    stagePart(rule, all, raft, exercises);
+    for (SourceFile file : all) {
+      // A class with a wrong package is staged too, so that the student learns of that mistake.
+      if (file.name().equals(raft.file())
+          && !OwnRaftFiles.isOfAnyLesson(file)
+          && !raft.isSubmitted()) {
+        write(exercises.resolve(raft.file()), file.text());
       }
     }
-    return names;
   }
 
-  /** Students may hand in their whole repository. */
-  private static Set<String> filesOfOtherLessons(Lesson lesson) throws IOException {
-    Set<String> files = new TreeSet<>();
-    for (Lesson other : Lesson.all()) {
-      if (!other.number().equals(lesson.number())) {
-        StudentPart.of(other).forEach(part -> files.add(part.name() + ".java"));
+  /** Copies the files of a part into a source root. Two versions of a file cost only that part. */
+  private static void stagePart(OwnRaftFiles rule, List<SourceFile> all, StagedPart part, Path root)
+      throws IOException {
+    FileChoice choice = new FileChoice();
+    try {
+      for (Map.Entry<String, String> file : rule.solution(part.file(), all, choice).entrySet()) {
+        write(root.resolve(file.getKey()), file.getValue());
       }
+      write(part.notesFile(), String.join("\n", choice.notes()));
+    } catch (RefusedFilesException twoVersions) {
+      write(part.refusalFile(), String.valueOf(twoVersions.getMessage()));
     }
-    return files;
   }
 
-  /** Returns a warning about missing files. */
+  /** Returns a warning about missing files, and the notes. */
   List<String> warnings() {
-    return missing.isEmpty() ? List.of() : List.of(whatIsMissing());
+    List<String> warnings =
+        new ArrayList<>(missing.isEmpty() ? List.of() : List.of(whatIsMissing()));
+    warnings.addAll(notes);
+    return warnings;
   }
 
   /** Writes a file, and creates its directory. */
@@ -137,10 +130,10 @@ public record Submission(
 
   /** Returns which files are missing and, if there are other files, which were found instead. */
   String whatIsMissing() {
-    String found = String.join(", ", others.subList(0, Math.min(MAX_NAMES, others.size())));
+    String first = String.join(", ", found.subList(0, Math.min(MAX_NAMES, found.size())));
     return MISSING
         + String.join(", ", missing)
-        + (others.isEmpty() ? "" : "; found: " + found)
-        + (others.size() > MAX_NAMES ? ", ..." : "");
+        + (found.isEmpty() ? "" : "; found: " + first)
+        + (found.size() > MAX_NAMES ? ", ..." : "");
   }
 }

@@ -90,6 +90,51 @@ class SameFilesTest {
   }
 
   @Test
+  void helpersWithOneNameAreFoundInTwoPackages() throws IOException {
+    write("MyRaft.java", PACKAGE + "class MyRaft { Log mine; util.Log other; }");
+    write("Log.java", PACKAGE + "class Log {}");
+    write("util/Log.java", "package util; public class Log {}");
+    assertBothCompile("MyRaft", "Log", "Log");
+  }
+
+  @Test
+  void fileIsNoHelperIfItsClassIsNestedOrImportedFromElsewhere() throws IOException {
+    write(
+        "MyRaft.java",
+        PACKAGE + "import java.util.List; class MyRaft { class Log {} List<Log> all; }");
+    write("Log.java", PACKAGE + "class Log { broken }");
+    write("List.java", PACKAGE + "class List { broken }");
+    assertBothCompile("MyRaft", "MyRaft$Log");
+  }
+
+  @Test
+  void classOfTheCourseInACloneIsNoHelper() throws IOException {
+    write("MyRaft.java", PACKAGE + "class MyRaft { io.raftlessons.emptypage.check.Goal goal; }");
+    Path ours = submission.resolve("support/own-raft/java/io/raftlessons/emptypage/check");
+    String goal = "package io.raftlessons.emptypage.check; public class Goal {}";
+    Files.writeString(Files.createDirectories(ours).resolve("Goal.java"), goal);
+    write("Goal.java", goal);
+    assertBothCompile("MyRaft");
+  }
+
+  @Test
+  void copiedPackageLineAndHelperInASubpackageAreCarriedIntoLesson3() throws IOException {
+    write(
+        "MyRaft.java",
+        "package io.raftlessons.emptypage.lesson1;\nclass MyRaft { io.raftlessons.emptypage.util.Log log; }");
+    write("util/Log.java", "package io.raftlessons.emptypage.util; public class Log {}");
+    System.setProperty("raft.exercises", sources.toString());
+    try {
+      assertThat(WrittenClasses.compile(RaftLesson.FIGURE_2)).containsKey(SolutionRules.MY_RAFT);
+      new LessonStep(RaftLesson.MEMBERS).startFromMine();
+      assertThat(RaftFiles.compile(RaftLesson.MEMBERS))
+          .containsKey(SolutionRules.mainClass(RaftLesson.MEMBERS));
+    } finally {
+      System.clearProperty("raft.exercises");
+    }
+  }
+
+  @Test
   void strayCopiesAndUnusedFilesAreIgnoredAlthoughTheyDoNotCompile() throws IOException {
     writeSolution();
     for (String path :
@@ -121,7 +166,9 @@ class SameFilesTest {
     write("a/Timeouts.java", PACKAGE + "class Timeouts {}");
     write("b/Timeouts.java", PACKAGE + "class Timeouts { int ticks; }");
     assertThatThrownBy(() -> classesIn(sources)).hasMessageContaining("two versions of Timeouts");
-    assertThatThrownBy(() -> Submission.stage(Lesson.current(), List.of(submission), staged))
-        .hasMessageContaining("two versions of Timeouts");
+    Submission.stage(Lesson.current(), List.of(submission), staged);
+    assertThat(staged.resolve("separate/MyRaft/refusal.txt"))
+        .content()
+        .contains("two versions of Timeouts");
   }
 }

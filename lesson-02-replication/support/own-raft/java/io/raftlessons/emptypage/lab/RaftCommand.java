@@ -7,6 +7,7 @@ import io.raftlessons.course.Chapter;
 import io.raftlessons.course.UsageException;
 import io.raftlessons.course.exercise.CompilerErrors;
 import io.raftlessons.course.exercise.Hints;
+import io.raftlessons.course.grading.GraderWarnings;
 import io.raftlessons.course.grading.StageResults;
 import io.raftlessons.course.grading.SubmittedParts;
 import io.raftlessons.course.lab.LessonCommand;
@@ -23,6 +24,7 @@ import io.raftlessons.emptypage.run.RunCommand;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -361,7 +363,9 @@ public final class RaftCommand implements LessonCommand {
       grading.printScore();
       return Optional.of(grading);
     }
+    long start = System.nanoTime();
     grading.grade(solution);
+    GraderWarnings.ofTime(Duration.ofNanos(System.nanoTime() - start)).forEach(out::println);
     // Without its steps, an unfinished stage would be recorded as a failed one.
     if (view == View.STEPS) {
       for (Verdict verdict : grading.verdicts()) {
@@ -403,6 +407,7 @@ public final class RaftCommand implements LessonCommand {
     classes.values().forEach(RaftCommand::refuseOurSolution);
     UnrepeatableCalls.in(part, classes.values()).forEach(out::println);
     ElectionStep.countingFile(part).forEach(out::println);
+    RaftFiles.warnings(part).forEach(out::println);
     return classes;
   }
 

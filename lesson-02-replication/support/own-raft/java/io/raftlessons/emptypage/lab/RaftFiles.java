@@ -10,6 +10,7 @@ import io.raftlessons.course.compiler.MutantCompiler;
 import io.raftlessons.course.exercise.CompilerErrors;
 import io.raftlessons.course.exercise.OwnRaftFiles;
 import io.raftlessons.course.exercise.SourceFile;
+import io.raftlessons.course.grading.GraderWarnings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileVisitOption;
@@ -71,12 +72,9 @@ public final class RaftFiles {
   /** Compiles after an edit of the texts, which are given by the names of their files. */
   static Map<String, byte[]> compile(
       RaftLesson lesson, Path main, UnaryOperator<Map<String, String>> edit) throws IOException {
-    List<Path> files = new ArrayList<>();
-    Map<String, String> texts = new TreeMap<>();
-    for (SourceFile file : used(lesson, main)) {
-      files.add(Path.of(file.path()));
-      texts.put(file.name(), file.text());
-    }
+    List<SourceFile> sources = used(lesson, main);
+    List<Path> files = sources.stream().map(file -> Path.of(file.path())).toList();
+    Map<String, String> texts = OwnRaftFiles.textsByName(sources);
     String directory = rule(lesson).packagePath();
     Map<String, String> byPath = new TreeMap<>();
     edit.apply(texts).forEach((name, text) -> byPath.put(directory + "/" + name, text));
@@ -88,6 +86,14 @@ public final class RaftFiles {
     } catch (DoesNotCompileException broken) {
       throw CompilerErrors.in(files, String.valueOf(broken.getMessage()));
     }
+  }
+
+  /** Returns what would cost points in the instructor's grader. The files must compile. */
+  static List<String> warnings(RaftLesson lesson) throws IOException {
+    List<SourceFile> sources = used(lesson, mainFile(lesson));
+    List<String> warnings = new ArrayList<>(rule(lesson).packageWarnings(sources.get(0)));
+    warnings.addAll(GraderWarnings.ofSources(sources));
+    return warnings;
   }
 
   /** Returns whether the main class has a file. */
@@ -182,7 +188,8 @@ public final class RaftFiles {
     for (Path file : files(lesson)) {
       texts.put(String.valueOf(file.getFileName()), TextFile.read(file).text());
     }
-    return isInLesson1(lesson) ? StartingFiles.of(lesson, texts) : texts;
+    // Lesson 2's file can have lesson 1's package too, if the student has copied it by hand.
+    return lesson == RaftLesson.FIGURE_2 ? StartingFiles.of(lesson, texts) : texts;
   }
 
   /** Returns the graded files and the other classes beside MyRaft, in a lesson that is started. */

@@ -29,7 +29,7 @@ final class WrittenClasses {
   }
 
   private static Map<String, byte[]> compileStages(RaftLesson lesson) throws IOException {
-    if (RaftFiles.isInLesson1(lesson)) {
+    if (lesson == RaftLesson.FIGURE_2 && RaftFiles.isStarted(lesson)) {
       // The servers look for MyRaft in the package of lesson 2. The line numbers stay.
       return RaftFiles.compile(
           lesson, RaftFiles.mainFile(lesson), texts -> StartingFiles.of(lesson, texts));

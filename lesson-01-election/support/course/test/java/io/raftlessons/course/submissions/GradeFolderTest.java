@@ -73,8 +73,8 @@ class GradeFolderTest {
             "\"empty\"" + ZERO + "\"missing: MyElection.java\",\"\"",
             "\"versions\""
                 + ZERO
-                + "\"two versions of MyElection.java were handed in: a/MyElection.java and"
-                + " b/MyElection.java\",\"\"",
+                + "\"there are two versions of MyElection.java: a/MyElection.java and"
+                + " b/MyElection.java. Remove one of them\",\"\"",
             "\"wrong name\"" + ZERO + "\"missing: MyElection.java; found: Election.java\",\"\"");
     assertThat(directory.resolve("grades/versions/report.txt"))
         .content()

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlessons.course.Lesson;
+import io.raftlessons.course.exercise.ExerciseFiles;
+import io.raftlessons.course.exercise.FileChoice;
+import io.raftlessons.course.exercise.OwnRaftFiles;
+import io.raftlessons.course.exercise.SourceFile;
 import io.raftlessons.course.hunt.Hunt;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -11,11 +15,14 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,7 +45,16 @@ class SubmittedFilesTest {
   private SubmittedFiles read(String name, byte[] content) throws IOException {
     Files.createDirectories(directory.resolve(name).getParent());
     Files.write(directory.resolve(name), content);
-    return SubmittedFiles.read("3", List.of(directory));
+    return SubmittedFiles.read(List.of(directory));
+  }
+
+  /** Returns the texts of the exercises and the tests by name. */
+  private static Map<String, String> texts(SubmittedFiles submitted) throws IOException {
+    List<SourceFile> all = submitted.javaFiles();
+    List<SourceFile> graded =
+        new ArrayList<>(ExerciseFiles.among(all, Lesson.current(), new FileChoice()));
+    graded.addAll(ExerciseFiles.testsAmong(all, Lesson.current(), new FileChoice()));
+    return OwnRaftFiles.textsByName(graded);
   }
 
   @ParameterizedTest
@@ -46,12 +62,14 @@ class SubmittedFilesTest {
       strings = {
         "src/MyElection.java",
         "MyElection (1).java",
+        "MyElection(1).java",
+        "MyElection (1)-1.java",
         "MyElection-2.java",
         "doejane_1234_5678_MyElection-1.java",
         "Jane Doe_12_assignsubmission_file_MyElection.java"
       })
   void fileIsRecognizedWithoutTheAdditionsOfMoodleAndCanvas(String name) throws IOException {
-    assertThat(read(name, TEXT.getBytes(StandardCharsets.UTF_8)).texts())
+    assertThat(texts(read(name, TEXT.getBytes(StandardCharsets.UTF_8))))
         .isEqualTo(Map.of("MyElection.java", TEXT));
   }
 
@@ -62,7 +80,7 @@ class SubmittedFilesTest {
     byte[] broken = ("package " + name + "; class {").getBytes(StandardCharsets.UTF_8);
     String path = name.replace('.', '/') + "/My" + kind;
     read(path + ".java", broken);
-    assertThat(read(path + "Test.java", broken).texts()).isEmpty();
+    assertThat(texts(read(path + "Test.java", broken))).isEmpty();
     assertThat(Hunt.tests(directory)).isEmpty();
   }
 
@@ -84,20 +102,22 @@ class SubmittedFilesTest {
         "4/MyRaft.java",
         String.format(Locale.ROOT, header, ".lesson4").getBytes(StandardCharsets.UTF_8));
     String wanted = String.format(Locale.ROOT, header, ".lesson3");
-    assertThat(read("3/MyRaft.java", wanted.getBytes(StandardCharsets.UTF_8)).ownRaft())
+    List<SourceFile> all =
+        read("3/MyRaft.java", wanted.getBytes(StandardCharsets.UTF_8)).javaFiles();
+    assertThat(new OwnRaftFiles("3").solution("MyRaft.java", all, new FileChoice()))
         .isEqualTo(Map.of("io/raftlessons/emptypage/lesson3/MyRaft.java", wanted));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16", "UTF-16LE", "x-UTF-16LE-BOM", "ISO-8859-1"})
   void umlautsAreReadInEveryCharacterSet(String charset) throws IOException {
-    assertThat(read("MyElection.java", TEXT.getBytes(Charset.forName(charset))).texts())
+    assertThat(texts(read("MyElection.java", TEXT.getBytes(Charset.forName(charset)))))
         .containsValue(TEXT);
   }
 
   @Test
   void byteOrderMarkIsRemovedFromTheText() throws IOException {
-    assertThat(read("MyElection.java", ("\uFEFF" + TEXT).getBytes(StandardCharsets.UTF_8)).texts())
+    assertThat(texts(read("MyElection.java", ("\uFEFF" + TEXT).getBytes(StandardCharsets.UTF_8))))
         .containsValue(TEXT);
   }
 
@@ -105,30 +125,68 @@ class SubmittedFilesTest {
   void zipInsideAZipInsideADirectoryIsOpened() throws IOException {
     byte[] source = TEXT.getBytes(StandardCharsets.UTF_8);
     byte[] inner = zip("Übung 1/MyElection.java", source);
-    assertThat(read("hand in/all.ZIP", zip("lesson1.zip", inner)).texts()).containsValue(TEXT);
+    assertThat(texts(read("hand in/all.ZIP", zip("lesson1.zip", inner)))).containsValue(TEXT);
   }
 
   @Test
   void twoVersionsOfAFileAreRejectedButTwoCopiesAreNot() throws IOException {
     read("a/MyElection.java", TEXT.getBytes(StandardCharsets.UTF_8));
     read("b/MyElection.java", TEXT.getBytes(StandardCharsets.UTF_8));
-    assertThatThrownBy(() -> read("c/MyElection.java", new byte[0]).texts())
+    assertThatThrownBy(() -> texts(read("c/MyElection.java", new byte[0])))
         .hasMessage(
-            "two versions of MyElection.java were handed in: b/MyElection.java and c/MyElection.java");
+            "there are two versions of MyElection.java: a/MyElection.java and c/MyElection.java. Remove one of them");
   }
 
   @Test
   void fixturesInAWholeRepositoryAreIgnored() throws IOException {
     read("lesson/src/exercise/java/MyElection.java", TEXT.getBytes(StandardCharsets.UTF_8));
     read("lesson-01-election/src/test/resources/old.zip", zip("MyElection.java", new byte[0]));
-    assertThat(read("docs/site/src/test/resources/a/MyElection.java", new byte[0]).texts())
+    assertThat(texts(read("docs/site/src/test/resources/a/MyElection.java", new byte[0])))
         .isEqualTo(Map.of("MyElection.java", TEXT));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "target/lab/rehearsal/io/raftlessons/election/MyElection.java",
+        "clone/lesson-01-election/target/grades/ada/MyElection.java",
+        "earlier-work/1-before-2.2/MyElection.java",
+        ".history/MyElection.java"
+      })
+  void buildResultsAndEarlierWorkAreNeverTakenForTheStudentsFile(String path) throws IOException {
+    byte[] source = TEXT.getBytes(StandardCharsets.UTF_8);
+    read(path, source);
+    assertThat(read("all.zip", zip(path, source)).javaFiles()).isEmpty();
+  }
+
+  @Test
+  @Tag("slow")
+  void largeZipInsideAZipIsOpened() throws IOException {
+    ByteArrayOutputStream inner = new ByteArrayOutputStream();
+    try (ZipOutputStream zip = new ZipOutputStream(inner)) {
+      zip.setLevel(Deflater.NO_COMPRESSION);
+      zip.putNextEntry(new ZipEntry("target/libraries.jar"));
+      zip.write(new byte[51 << 20]);
+      zip.putNextEntry(new ZipEntry("MyElection.java"));
+      zip.write(TEXT.getBytes(StandardCharsets.UTF_8));
+    }
+    assertThat(texts(read("all.zip", zip("clone.zip", inner.toByteArray())))).containsValue(TEXT);
+  }
+
+  @Test
+  void damagedZipAndLargeFileBesideTheSourcesAreOnlyNoted() throws IOException {
+    read("MyElection.java", TEXT.getBytes(StandardCharsets.UTF_8));
+    read("MyData.java", new byte[SourceFile.MAX_BYTES + 1]);
+    SubmittedFiles files = read("notes.zip", new byte[1]);
+    assertThat(texts(files)).containsValue(TEXT);
+    assertThat(String.join("; ", files.problems()))
+        .contains("MyData.java is larger than", "notes.zip cannot be unzipped");
   }
 
   @Test
   void otherFilesAreOnlyListed() throws IOException {
     SubmittedFiles files = read("Election.java", new byte[0]);
-    assertThat(files.texts()).isEmpty();
-    assertThat(files.others()).containsExactly("Election.java");
+    assertThat(texts(files)).isEmpty();
+    assertThat(files.names()).containsExactly("Election.java");
   }
 }
