@@ -184,11 +184,12 @@ public final class Lab {
     SavedFiles files = new SavedFiles(Lesson.current());
     PrintStream out = System.out; // after an endless test, System.out stays captured
     boolean isFirstRun = true;
+    boolean onlyExercisesChanged;
     do {
       try {
         grade(new ArrayList<>(args), out);
       } catch (CompilerErrors e) {
-        System.out.println(e.getMessage());
+        out.println(e.getMessage());
       } catch (UsageException e) {
         if (isFirstRun) {
           throw e; // Only the first run can reveal a wrong argument.
@@ -197,7 +198,10 @@ public final class Lab {
       }
       isFirstRun = false;
       out.println("\nWaiting until you save a file. Press Ctrl-C to stop.");
-    } while (files.await() && !GradeRun.hasStoppedATest() && !STORY.isStuck());
+      onlyExercisesChanged = files.await();
+      out.print(Terminal.endOfOutdatedReport(Terminal.isPresent(), System.getenv()));
+      out.flush();
+    } while (onlyExercisesChanged && !GradeRun.hasStoppedATest() && !STORY.isStuck());
   }
 
   /** Grades the student's files in a JVM that does nothing else. */

@@ -89,7 +89,7 @@ public final class Failure {
             || message.startsWith("your files ");
     return checked(thrown)
         + (complete ? message : thrown.getClass().getSimpleName() + ": " + message)
-        + studentsLine(thrown);
+        + studentsLines(thrown);
   }
 
   /**
@@ -103,16 +103,24 @@ public final class Failure {
   }
 
   /**
-   * Returns the line of the student's code that threw an exception, or "" for a failed assertion.
+   * Returns the student's lines that led to an exception or its cause; "" for a failed assertion.
    */
-  private static String studentsLine(Throwable thrown) {
-    return thrown instanceof AssertionError
-        ? ""
-        : Arrays.stream(thrown.getStackTrace())
+  private static String studentsLines(Throwable thrown) {
+    if (thrown instanceof AssertionError) {
+      return "";
+    }
+    Throwable cause = thrown.getCause();
+    String ofCause = cause == null ? "" : studentsLines(cause);
+    if (!ofCause.isEmpty()) {
+      return ofCause;
+    }
+    List<String> places =
+        Arrays.stream(thrown.getStackTrace())
             .filter(frame -> String.valueOf(frame.getFileName()).startsWith("My"))
-            .findFirst()
-            .map(frame -> "\nin " + frame.getFileName() + ", line " + frame.getLineNumber())
-            .orElse("");
+            .map(frame -> frame.getFileName() + ", line " + frame.getLineNumber())
+            .distinct()
+            .toList();
+    return places.isEmpty() ? "" : "\nin " + String.join(", called from ", places);
   }
 
   /**

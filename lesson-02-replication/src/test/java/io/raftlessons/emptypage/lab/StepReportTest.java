@@ -17,11 +17,18 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.Timeout.ThreadMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what {@code ./lab raft} and {@code ./lab hint raft} tell a student between two stages. */
 @Tag("slow")
 class StepReportTest {
+  private static final String TICK = "public void tick() {";
+  private static final String RECEIVE = "public void receive(int from, Message message) {";
+
   private final Path root;
   private final RaftCommand command;
   private boolean passed;
@@ -58,11 +65,91 @@ class StepReportTest {
   }
 
   @Test
-  void exceptionInAStepNamesTheStudentsLine() throws IOException {
+  void onlyThePrintsOfTheFailedScriptAreShown() throws IOException {
+    String prints =
+        "System.out.println(\"got \" + message); java.util.logging.Logger.getGlobal().info(\"log\");";
+    write(edit(after("step-2.2"), RECEIVE, RECEIVE + prints));
+
+    assertThat(lab("1"))
+        .containsSubsequence("Seen:", "Printed:  got RequestVoteReply[term=1", " log\n", "later")
+        .containsOnlyOnce("got ")
+        .doesNotContain("Your prints are hidden");
+  }
+
+  @Test
+  void messageToItselfHasALine() throws IOException {
+    write(after("step-2.4").replace("peer != me", "peer != me || isLeader()"));
+
+    assertThat(lab("1"))
+        .containsSubsequence(
+            "next    step 3", "s0 receives from s0 (itself): AppendEntries term=1");
+  }
+
+  @Test
+  void ticksAfterAMessageAreNamedIfTheyStartAnElection() throws IOException {
+    String reply = "outside.send(from, new RequestVoteReply(currentTerm, granted));";
+    write(edit(after("step-2.2"), reply, "ticksLeft = 1;"));
+
+    assertThat(lab("1")).contains("RequestVote term=1 lastLog=0:0. Then s0 ticks 2 times.");
+  }
+
+  @Test
+  void checkThatTheStageOverrulesGetsANoteAndKeepsItsPoints() throws IOException {
+    write(after("step-2.4"));
+    assertThat(lab("1")).doesNotContain("Note:");
+    write(
+        edit(
+            after("step-2.4"),
+            "currentTerm = message.term();",
+            "currentTerm = message.term(); resetElectionTimer();"));
+
+    assertThat(lab("1"))
+        .containsSubsequence(
+            "passed  step 2",
+            "passed  step 4",
+            "Note: the stage accepts your class, although the check of chapter 2, step 2",
+            "Expected: s0 times out, because a higher term alone does not restart its timer",
+            "30 of 30 points")
+        .containsOnlyOnce("Expected:");
+    assertThat(passed).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "java.util.stream.IntStream.generate(() -> me).sum();",
+        "java.util.stream.Stream.generate(this::isLeader).toList();"
+      })
+  @Timeout(value = 120, threadMode = ThreadMode.SEPARATE_THREAD)
+  void endlessStreamIsNamedLikeAnEndlessLoop(String stream) throws IOException {
+    write(edit(after("step-2.1"), TICK, TICK + stream));
+
+    assertThat(lab("1"))
+        .contains("endless loop in ", "called from tick (MyRaft.java:")
+        .doesNotContain("java:-1");
+  }
+
+  @Test
+  void streamWithMoreElementsThanALoopMayHaveTurnsKeepsItsPoints() throws IOException {
+    String stream =
+        "if (me == 4) { java.util.stream.IntStream.range(0, 210_000).map(i -> i).sum(); }";
+    write(edit(after("step-2.4"), "this.me = me;", "this.me = me;" + stream));
+
+    assertThat(lab("1")).contains("30 of 30 points");
+  }
+
+  @Test
+  void exceptionInAStepNamesTheRuleAndAllOfTheStudentsLines() throws IOException {
     write(after("step-4.2").replace("prev <= log.size() && ", ""));
 
     assertThat(lab("2"))
-        .containsSubsequence("next    step 2", "prevLog=4:1", "throws in termAt (MyRaft.java:");
+        .containsSubsequence(
+            "next    step 2",
+            "prevLog=4:1",
+            "Expected: s0 refuses, because",
+            "throws in termAt (MyRaft.java:",
+            "called from onAppendEntries",
+            "called from receive");
   }
 
   @Test
@@ -118,6 +205,11 @@ class StepReportTest {
         .get(0)
         .replaceFirst("\\.lesson\\d;", ";")
         .replace("PlainRaft", "MyRaft");
+  }
+
+  private static String edit(String source, String text, String replacement) {
+    assertThat(source).containsOnlyOnce(text);
+    return source.replace(text, replacement);
   }
 
   private void write(String source) throws IOException {

@@ -26,6 +26,9 @@ public final class StoreGroup {
   /** The limit on the commands and reads that follow from one move. */
   private static final int MAX_REACTIONS = 1_000;
 
+  /** The number of characters that a report shows of a command or a snapshot. */
+  private static final int MAX_SHOWN_LENGTH = 80;
+
   private final Implementation implementation;
   private final Queue<String> proposed = new ArrayDeque<>();
   private final Queue<Integer> reads = new ArrayDeque<>();
@@ -66,12 +69,18 @@ public final class StoreGroup {
 
   /** Sends a request to the leader, and lets Raft do all that the store asks for. */
   public void serve(Request request) {
-    moves.accept(leader + " serves " + Words.request(request) + leader.againIfAsked(request) + ".");
+    String line = leader + " serves " + Words.request(request) + leader.againIfAsked(request) + ".";
     int sendings = 0;
-    do {
-      leader.request(request);
-      settle();
-    } while (answerTo(request).isEmpty() && ++sendings < MAX_SENDINGS);
+    try {
+      do {
+        sendings++;
+        leader.request(request);
+        settle();
+      } while (answerTo(request).isEmpty() && sendings < MAX_SENDINGS);
+    } finally {
+      String retries = " For lack of an answer, the client sends it " + sendings + " times.";
+      moves.accept(sendings == 1 ? line : line + retries);
+    }
   }
 
   /** Sends a request to the leader. Its command or its read waits for a later move. */
@@ -133,15 +142,14 @@ public final class StoreGroup {
   }
 
   public void restore(String snapshot) {
-    moves.accept(leader + " restores that snapshot.");
-    leader.call(store -> store.restore(snapshot));
+    moves.accept(leader + " restores that snapshot: " + quoted(snapshot));
+    leader.restore(snapshot);
   }
 
   public void restartLeader() {
-    moves.accept(leader + " takes a snapshot, restarts, and restores it.");
-    String snapshot = leader.snapshot();
+    String snapshot = snapshotFor(leader + " takes a snapshot, restarts, and restores it");
     leader = new Server(leader.id);
-    leader.call(store -> store.restore(snapshot));
+    leader.restore(snapshot);
     leader.leads = true;
   }
 
@@ -153,9 +161,7 @@ public final class StoreGroup {
   /** Lets the follower lead. If it was cut off, it first restores the leader's snapshot. */
   public void changeLeader() {
     if (isFollowerCutOff) {
-      moves.accept(follower + " restores a new snapshot of " + leader + ".");
-      String snapshot = leader.snapshot();
-      follower.call(store -> store.restore(snapshot));
+      follower.restore(snapshotFor(follower + " restores a new snapshot of " + leader));
       isFollowerCutOff = false;
     }
     moves.accept(follower + " becomes the leader.");
@@ -177,6 +183,45 @@ public final class StoreGroup {
     replicate(store -> ((ShrinkableStore) store).removeKey(Copies.of(key)));
   }
 
+  /** Returns the leader's snapshot, and tells a move together with the text of that snapshot. */
+  private String snapshotFor(String move) {
+    String end = ".";
+    try {
+      String snapshot = leader.snapshot();
+      end = ": " + quoted(snapshot);
+      return snapshot;
+    } finally {
+      moves.accept(move + end);
+    }
+  }
+
+  private static String quoted(String text) {
+    String shown =
+        text.length() > MAX_SHOWN_LENGTH ? text.substring(0, MAX_SHOWN_LENGTH) + "..." : text;
+    StringBuilder quoted = new StringBuilder("\"");
+    for (int i = 0; i < shown.length(); i++) {
+      char sign = shown.charAt(i);
+      if (sign == '\n') {
+        quoted.append("\\n");
+      } else if (sign < ' ') {
+        quoted.append('\\').append(Integer.toOctalString(sign));
+      } else {
+        quoted.append(sign);
+      }
+    }
+    return quoted.append('"').toString();
+  }
+
+  private void apply(String command) {
+    try {
+      replicate(store -> store.apply(command));
+    } catch (BrokenRule broken) {
+      String seen = String.valueOf(broken.getMessage());
+      String stop = seen.endsWith(".") ? "" : ".";
+      throw broken.rule().broken("%s%s The applied command is %s.", seen, stop, quoted(command));
+    }
+  }
+
   private void settle() {
     for (int count = 0; !proposed.isEmpty() || !reads.isEmpty(); count++) {
       if (count == MAX_REACTIONS) {
@@ -185,8 +230,7 @@ public final class StoreGroup {
         int id = reads.remove();
         leader.call(store -> store.readable(id));
       } else {
-        String command = proposed.remove();
-        replicate(store -> store.apply(command));
+        apply(proposed.remove());
       }
     }
   }
@@ -228,6 +272,10 @@ public final class StoreGroup {
       isInRequest = true;
       call(running -> running.request(Copies.of(request)));
       isInRequest = false;
+    }
+
+    void restore(String snapshot) {
+      call(running -> running.restore(snapshot));
     }
 
     String againIfAsked(Request request) {

@@ -479,6 +479,11 @@ public final class WatchedServer {
   public static String place(StackTraceElement[] stack) {
     Set<String> lines = new LinkedHashSet<>();
     for (StackTraceElement frame : stack) {
+      // An archive can run inside a request of another server, whose frames follow the guard's.
+      if (frame.getClassName().equals(CallGuard.class.getName())
+          && frame.getMethodName().equals("call")) {
+        break;
+      }
       if (STUDENTS_CLASS.matcher(frame.getClassName()).matches()) {
         lines.add(
             frame.getMethodName() + " (" + frame.getFileName() + ":" + frame.getLineNumber() + ")");

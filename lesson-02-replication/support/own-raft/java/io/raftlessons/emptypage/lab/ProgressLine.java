@@ -1,7 +1,7 @@
 package io.raftlessons.emptypage.lab;
 
+import io.raftlessons.course.lab.Terminal;
 import io.raftlessons.emptypage.check.Goal;
-import java.io.Console;
 import java.io.PrintStream;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -44,17 +44,7 @@ final class ProgressLine {
 
   /** Returns a line that is overwritten only on a terminal, and not in a file or a pipe. */
   static ProgressLine onTerminal(PrintStream out) {
-    Console console = System.console();
-    try {
-      // Java 22 to 24 have a console without a terminal, too.
-      return new ProgressLine(
-          out,
-          console != null
-              && (Runtime.version().feature() < 22
-                  || (boolean) Console.class.getMethod("isTerminal").invoke(console)));
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException(e);
-    }
+    return new ProgressLine(out, Terminal.isPresent());
   }
 
   void show(Goal goal, int walks) {

@@ -108,11 +108,6 @@ public final class Scene {
     }
   }
 
-  /** Makes moves in which a class without the step throws, so that the report names the rule. */
-  public void expectNoException(Runnable moves, String expected) {
-    moves.run();
-  }
-
   /** Ends the script of an optional step unless the student has begun that step. */
   public void skipUnless(boolean isBegun, String howToBegin) {
     if (!isBegun && !isSkipping()) {

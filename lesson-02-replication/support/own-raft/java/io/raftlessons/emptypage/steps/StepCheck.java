@@ -73,7 +73,8 @@ public record StepCheck(ChapterStep step, List<Script> scripts) {
         // These two rules hold in every script, so they would not tell what the class must do.
         if (broken.rule() == Rule.NO_EXCEPTION || broken.rule() == Rule.CALLS_RETURN) {
           Scene rest = scene.withoutLastCall();
-          expected = nextExpectation(script, rest).orElse(expected);
+          String ofStep = "The check runs to its end, and sees that " + step.title() + ".";
+          expected = nextExpectation(script, rest).orElse(ofStep);
           rest.skippedMoves().forEach(move -> moves.add("(not reached) " + move));
         }
         return failure(moves, expected, String.valueOf(broken.getMessage()), printed);

@@ -221,7 +221,7 @@ public final class SnapshotChecks implements ChapterChecks {
     ScriptedServer s3 = s0.peer(3);
     String expected = "s0 sends InstallSnapshot term=3 4:2 to the empty s3 (leaders, rule 1).";
     s0.winElection();
-    scene.expectNoException(() -> s0.exchangeWith(s3), expected);
+    s0.exchangeWith(s3);
     scene.expect(
         s0.sentTo(3, InstallSnapshot.class).contains(new InstallSnapshot(3, UP_TO_4)),
         expected,
@@ -232,7 +232,7 @@ public final class SnapshotChecks implements ChapterChecks {
     ScriptedServer s0 = startWithEntries(scene, A2);
     List<Entry> late = List.of(new Entry(1, "y"), new Entry(2, "z"), A2);
     String expected = "s0 skips the entries up to 4, and answers with success (followers, rule 5).";
-    scene.expectNoException(() -> s0.receive(1, new AppendEntries(2, 2, 1, late, 2)), expected);
+    s0.receive(1, new AppendEntries(2, 2, 1, late, 2));
     s0.expect(s0.confirmedIndex() >= 4, expected);
     s0.receive(1, new AppendEntries(2, 2, 1, late.subList(0, 1), 2));
     expectDisk(scene, s0, UP_TO_4, List.of(A2), "s0 keeps its log as it is (followers, rule 5).");

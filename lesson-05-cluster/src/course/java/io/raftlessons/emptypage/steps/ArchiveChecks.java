@@ -69,7 +69,10 @@ public final class ArchiveChecks implements ChapterChecks {
     ArchiveExperiments runs = runs(scene, SHORT);
     scene.move("The bucket is empty, and maxLength() is " + SHORT.maxLength() + ".");
     Upload upload = runs.upload(snapshots, scene::move);
-    scene.expect(upload.failure().isEmpty(), "publish returns.", "s0 throws " + upload.failure());
+    scene.expect(
+        upload.failure().isEmpty(),
+        "publish writes the state in parts, then a manifest, and returns.",
+        "s0 throws " + upload.failure());
     if (runs.isRestored(upload)) {
       return; // Once restore is written, step 2 judges the result, and any layout will do.
     }
@@ -185,7 +188,7 @@ public final class ArchiveChecks implements ChapterChecks {
   }
 
   private static ArchiveExperiments runs(Scene scene, ArchiveScript script) {
-    return new ArchiveExperiments(scene.implementation(), script);
+    return new ArchiveExperiments(scene.implementation(), script, scene::forgetPrints);
   }
 
   private static void expect(Scene scene, Optional<Story> failure, String expected) {

@@ -253,6 +253,7 @@ public final class IngressChecks implements ChapterChecks {
   }
 
   private static void expect(Scene scene, IngressScript run, String expected) {
-    run.play(scene.implementation()).ifPresent(story -> ShortStory.fail(scene, story, expected));
+    run.play(scene.implementation(), scene::forgetPrints)
+        .ifPresent(story -> ShortStory.fail(scene, story, expected));
   }
 }

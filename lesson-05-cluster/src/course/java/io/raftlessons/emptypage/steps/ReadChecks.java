@@ -48,10 +48,9 @@ final class ReadChecks {
     s0.winElection();
     s0.exchangeWith(s1);
     read(scene, s0, 7);
-    expectReadable(scene, s0, List.of(), "s0 waits for a majority (reads, rule 3).");
+    expectReadable(s0, List.of(), "s0 waits for a majority (reads, rule 3).");
     s0.exchangeWith(s1);
     expectReadable(
-        scene,
         s0,
         List.of(7),
         "s0 sends a Probe, s1 replies, and s0 calls readable(7) once (reads, rules 1 to 3).");
@@ -93,9 +92,9 @@ final class ReadChecks {
     }
     s0.receive(1, reply);
     s0.receive(1, reply);
-    expectReadable(scene, s0, List.of(), "s0 waits: two of five are no majority (reads, rule 3).");
+    expectReadable(s0, List.of(), "s0 waits: two of five are no majority (reads, rule 3).");
     s0.receive(2, new Probe(reply.term() - 1, reply.round(), true));
-    expectReadable(scene, s0, List.of(), "s0 ignores a reply of an old term (reads, rule 2).");
+    expectReadable(s0, List.of(), "s0 ignores a reply of an old term (reads, rule 2).");
   }
 
   static void waitsForItsNoOp(Scene scene) {
@@ -105,7 +104,7 @@ final class ReadChecks {
     read(scene, s0, 7);
     replyToProbe(s0).ifPresent(reply -> s0.receive(1, reply));
     expectReadable(
-        scene, s0, List.of(), "s0 waits until an entry of its term is committed (reads, rule 3).");
+        s0, List.of(), "s0 waits until an entry of its term is committed (reads, rule 3).");
   }
 
   static void higherTermEndsTheReads(Scene scene) {
@@ -119,12 +118,13 @@ final class ReadChecks {
     }
     s0.receive(1, new Probe(reply.term() + 1, reply.round(), true));
     s0.expectLeader(false, "s0 steps down at a higher term (reads, rule 2).");
-    expectReadable(scene, s0, List.of(), "s0 drops its waiting read (reads, rule 4).");
+    expectReadable(s0, List.of(), "s0 drops its waiting read (reads, rule 4).");
   }
 
   private static boolean usesReadIndex(Scene scene) {
     StoreGroup group = new StoreGroup(scene.implementation(), move -> {});
     group.send(group.newGet("k"));
+    scene.forgetPrints();
     return group.hasWaitingRead();
   }
 
@@ -153,10 +153,9 @@ final class ReadChecks {
         .map(probe -> new Probe(probe.term(), probe.round(), true));
   }
 
-  private static void expectReadable(
-      Scene scene, ScriptedServer server, List<Integer> ids, String expected) {
+  private static void expectReadable(ScriptedServer server, List<Integer> ids, String expected) {
     List<Integer> seen = server.outside().readableIds();
-    scene.expect(
+    server.expect(
         seen.equals(ids),
         expected,
         server

@@ -155,6 +155,11 @@ public final class Interpreter {
     return values;
   }
 
+  /** Runs a task whose stack traces leave out the student's frames that are running now. */
+  public void runWithOwnStack(Runnable task) {
+    machine.runWithOwnStack(task);
+  }
+
   /** Returns the running frames of the student's code. The innermost frame comes first. */
   public StackTraceElement[] stack() {
     return machine.stack();

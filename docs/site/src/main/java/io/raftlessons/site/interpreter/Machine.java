@@ -38,6 +38,9 @@ final class Machine {
   /** The number of entries in {@link #callers}. */
   private int depth;
 
+  /** The number of outer frames that {@link #stack} leaves out. */
+  private int hiddenDepth;
+
   /** The running instruction, or null if none of the student's code runs. */
   private @Nullable Instruction current;
 
@@ -82,10 +85,21 @@ final class Machine {
     }
   }
 
+  /** Runs a task in which {@link #stack} leaves out the frames that are running now. */
+  void runWithOwnStack(Runnable task) {
+    int outer = hiddenDepth;
+    hiddenDepth = depth;
+    try {
+      task.run();
+    } finally {
+      hiddenDepth = outer;
+    }
+  }
+
   /** Returns the running frames. The innermost frame comes first. */
   StackTraceElement[] stack() {
     List<StackTraceElement> trace = new ArrayList<>();
-    for (int level = depth; level >= 0 && trace.size() < MAX_TRACE; level--) {
+    for (int level = depth; level > hiddenDepth && trace.size() < MAX_TRACE; level--) {
       Instruction at = level == depth ? current : callers[level];
       if (at != null && !DynamicCalls.isHelper(at.method.owner.node)) {
         trace.add(at.traceElement());

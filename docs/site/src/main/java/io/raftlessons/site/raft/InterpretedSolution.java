@@ -126,7 +126,8 @@ final class InterpretedSolution {
 
   /** Returns the constructors of the student's classes, which must have no problem. */
   Implementation implementation() {
-    Implementation limited = withMainClass().guardedBy(LoopLimit::run);
+    Implementation limited =
+        withMainClass().guardedBy(LoopLimit::run).guardedBy(interpreter::runWithOwnStack);
     return lesson.hasStore()
         ? limited.withStore(outside -> (Store) create(store, STORE_CONSTRUCTOR, outside))
         : limited;

@@ -59,6 +59,32 @@ class InterpreterTest {
   }
 
   @Test
+  void taskWithItsOwnStackDoesNotSeeTheOuterFrames() throws NoSuchMethodException {
+    Interpreter interpreter =
+        load(
+            """
+            class Task implements Runnable {
+              Runnable inner;
+              Task(Runnable inner) { this.inner = inner; }
+              public void run() { inner.run(); }
+            }
+            """);
+    String constructor = "(Ljava/lang/Runnable;)V";
+    List<Integer> depths = new ArrayList<>();
+    Runnable measure = () -> depths.add(interpreter.stack().length);
+    Runnable inner = (Runnable) interpreter.create("a.Task", constructor, measure);
+    Runnable nest =
+        () -> {
+          interpreter.runWithOwnStack(inner);
+          inner.run();
+        };
+
+    ((Runnable) interpreter.create("a.Task", constructor, nest)).run();
+
+    assertThat(depths).containsExactly(1, 2);
+  }
+
+  @Test
   void exceptionHasTheFramesOfItsCreationAndNotOfItsThrow() throws NoSuchMethodException {
     Runnable task =
         (Runnable)

@@ -24,6 +24,20 @@ class FailureTest {
     assertThat(text.lines()).hasSizeLessThan(6);
   }
 
+  @Test
+  void wrappedExceptionNamesAllOfTheStudentsLines() {
+    Throwable cause = new IllegalArgumentException("negative");
+    cause.setStackTrace(
+        new StackTraceElement[] {
+          new StackTraceElement("MyStorage", "decode", "MyStorage.java", 40),
+          new StackTraceElement("java.util.Optional", "map", "Optional.java", 260),
+          new StackTraceElement("MyStorage", "load", "MyStorage.java", 12)
+        });
+
+    assertThat(new Failure(new IllegalStateException(cause)).text(Map.of()))
+        .endsWith("in MyStorage.java, line 40, called from MyStorage.java, line 12");
+  }
+
   private static String text(Runnable assertion) {
     return new Failure(catchThrowable(assertion::run)).text(Map.of());
   }

@@ -35,9 +35,17 @@ public final class ArchiveExperiments {
   private final Implementation implementation;
   private final ArchiveScript script;
   private final ArchiveTrials trials;
+  private final Runnable beforeStory;
   private boolean rots;
 
-  public ArchiveExperiments(Implementation implementation, ArchiveScript script) {
+  /**
+   * Prepares the runs of a script.
+   *
+   * @param beforeStory runs before a failed run is played again for its story
+   */
+  public ArchiveExperiments(
+      Implementation implementation, ArchiveScript script, Runnable beforeStory) {
+    this.beforeStory = beforeStory;
     this.implementation = implementation;
     this.script = script;
     trials = new ArchiveTrials(implementation);
@@ -51,9 +59,11 @@ public final class ArchiveExperiments {
 
   public Optional<Story> play(ArchiveEvent... events) {
     ArchivePlan plan = new ArchivePlan(script, List.of(events), rots);
-    return trials.run(plan, null).broken() == null
-        ? Optional.empty()
-        : Optional.of(trials.tell(plan));
+    if (trials.run(plan, null).broken() == null) {
+      return Optional.empty();
+    }
+    beforeStory.run();
+    return Optional.of(trials.tell(plan));
   }
 
   /** Plays runs that each have one event, at one request of a publish after the other. */

@@ -1,5 +1,6 @@
 package io.raftlessons.emptypage.ingress.check;
 
+import io.raftlessons.emptypage.check.BrokenRule;
 import io.raftlessons.emptypage.check.Implementation;
 import io.raftlessons.emptypage.check.Story;
 import io.raftlessons.emptypage.ingress.Ingress;
@@ -107,12 +108,19 @@ public final class IngressScript {
     return add(new Wait(ticks));
   }
 
-  /** Plays the run, and returns its story if the ingress breaks a rule. */
-  public Optional<Story> play(Implementation implementation) {
+  /**
+   * Plays the run, and returns its story if the ingress breaks a rule.
+   *
+   * @param beforeStory runs before a failed run is played again for its story
+   */
+  public Optional<Story> play(Implementation implementation, Runnable beforeStory) {
     IngressPlan plan = new IngressPlan(servers, true, steps);
-    return new IngressRun(implementation, plan, null)
-        .broken()
-        .map(broken -> IngressStory.of(implementation, plan, broken.rule()));
+    Optional<BrokenRule> broken = new IngressRun(implementation, plan, null).broken();
+    if (broken.isEmpty()) {
+      return Optional.empty();
+    }
+    beforeStory.run();
+    return Optional.of(IngressStory.of(implementation, plan, broken.get().rule()));
   }
 
   private IngressScript add(Step step) {
