@@ -2,6 +2,7 @@ package io.raftlessons.site.pages;
 
 import static java.util.stream.Collectors.joining;
 
+import io.raftlessons.course.steps.ChapterStep;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,7 @@ final class CommandButtons {
       for (Task stage : workbench.tasks()) {
         labels.put("./lab raft " + stage.id(), "Run stage " + stage.id());
         addCommandsOfSteps(" " + stage.id());
+        stage.steps().forEach(step -> addCommandsOf(step.step()));
         if (stage.details().containsKey("solution")) {
           labels.put("./lab raft diff " + stage.id(), "Show the solution");
         }
@@ -56,6 +58,11 @@ final class CommandButtons {
     labels.put(WATCH + ending, "Check your steps");
     labels.put("./lab hint raft" + ending, "Show a hint");
     labels.put("./lab raft story" + ending, "Show the story");
+  }
+
+  private void addCommandsOf(ChapterStep step) {
+    labels.put("./lab hint raft " + step.label(), "Show a hint for step " + step.label());
+    labels.put("./lab raft skip " + step.label(), "Take our code after step " + step.label());
   }
 
   private void addCommandsOfRaft(Workbench workbench) {

@@ -26,7 +26,7 @@ final class LessonPages {
       """;
   private static final String WITH_EDITOR =
       """
-      <p class="note">You write your code in the editor of this page. You can skip the steps
+      <p class="note">You write your code in the editor of this page. You can skip the parts
       that need a clone of the repository.</p>
       """;
   private static final String NOT_BUILT =

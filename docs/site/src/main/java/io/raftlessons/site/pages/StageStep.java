@@ -11,12 +11,16 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.commonmark.node.Heading;
 
-/** A step that leads to a stage, with its hints. {@code steps.js} shows the step's state. */
-record StageStep(ChapterStep step, List<String> hints) {
+/**
+ * A step that leads to a stage, with its hints. {@code steps.js} shows the step's state.
+ *
+ * @param files our solution after the step as the student's files, by names such as MyRaft.java
+ */
+record StageStep(ChapterStep step, List<String> hints, Map<String, String> files) {
   static List<StageStep> of(Goal goal) throws IOException {
     List<StageStep> steps = new ArrayList<>();
     for (ChapterStep step : OurSteps.of(goal)) {
-      steps.add(new StageStep(step, OurSteps.hints(step)));
+      steps.add(new StageStep(step, OurSteps.hints(step), OurSteps.studentFilesAfter(step)));
     }
     return steps;
   }
@@ -42,14 +46,25 @@ record StageStep(ChapterStep step, List<String> hints) {
     String elsewhere = address.equals(page) ? "" : Addresses.up(page) + address;
     return new TreeMap<>(
         Map.of(
-            "id", step.id(),
-            "number", step.number(),
-            "name", "Chapter " + chapter.number() + ", step " + step.number(),
-            "title", step.title(),
-            "chapter", chapter.number(),
-            "subject", chapter.subject(),
-            "article", Addresses.articleId(chapter.path()),
-            "place", elsewhere + "#" + step.id(),
-            "hints", hints));
+            "id",
+            step.id(),
+            "number",
+            step.number(),
+            "name",
+            "Chapter " + chapter.number() + ", step " + step.number(),
+            "title",
+            step.title(),
+            "chapter",
+            chapter.number(),
+            "subject",
+            chapter.subject(),
+            "article",
+            Addresses.articleId(chapter.path()),
+            "place",
+            elsewhere + "#" + step.id(),
+            "hints",
+            hints,
+            "files",
+            new TreeMap<>(files)));
   }
 }

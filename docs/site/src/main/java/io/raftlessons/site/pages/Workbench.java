@@ -79,6 +79,7 @@ record Workbench(
                   "runner.js",
                   "viewer.js",
                   "start-bar.js",
+                  "skip.js",
                   "workbench.js"))
           .toList();
 

@@ -1,5 +1,6 @@
 package io.raftlessons.site.raft;
 
+import io.raftlessons.course.steps.StepList;
 import io.raftlessons.course.steps.StepResult;
 import io.raftlessons.emptypage.check.Goal;
 import io.raftlessons.emptypage.check.Implementation;
@@ -11,7 +12,6 @@ import io.raftlessons.emptypage.cost.Costs;
 import io.raftlessons.emptypage.lab.Grading;
 import io.raftlessons.emptypage.lab.NextStep;
 import io.raftlessons.emptypage.lab.RaftLesson;
-import io.raftlessons.emptypage.steps.ChapterChecks;
 import io.raftlessons.emptypage.steps.StepCheck;
 import io.raftlessons.site.worker.Page;
 import java.util.ArrayList;
@@ -36,6 +36,9 @@ final class BrowserGrading implements Grading.Solution {
 
   /** False once a walk has changed a static field. The assistant's results then no longer apply. */
   private boolean areWalksIndependent = true;
+
+  /** Whether the solution had printed anything at the latest {@link #takePrints}. */
+  private boolean hasPrinted;
 
   BrowserGrading(InterpretedSolution solution, GradeRequest request, Prints prints)
       throws InterruptedException {
@@ -111,22 +114,25 @@ final class BrowserGrading implements Grading.Solution {
     if (grading.told().isPresent()) {
       result.put("story", story(grading.told().orElseThrow()));
     } else if (solution.lesson().hasRaft()) {
-      boolean hasPrinted = hasPrinted();
       grading.toldOnRequest().ifPresent(verdict -> result.put("untoldStory", story(verdict)));
-      if (hasPrinted) {
-        grading.unfinishedStage().ifPresent(this::capturePrintsOfNextStep);
-      }
     }
     if (!grading.costs().figures().isEmpty()) {
       result.put("costs", costs(new CostTable(grading.costs())));
     }
-    if (hasPrinted() && !solution.lesson().hasRaft()) {
-      // These stages have no play in which the prints could appear.
-      result.put("printed", List.of(grading.hiddenPrints()));
-    } else {
-      result.put("printed", prints.take());
-    }
+    result.put("printed", shownPrints());
     return result;
+  }
+
+  /** Returns the prints of the story that the result tells, or else those of the failed check. */
+  private List<String> shownPrints() {
+    List<String> printed = takePrints();
+    if (grading.told().isEmpty()) {
+      printed =
+          StepList.printing(grading.steps().results()).map(StepResult::printed).orElse(List.of());
+    }
+    // The ingress and the archive have no play in which other prints could appear.
+    boolean needsAdvice = printed.isEmpty() && hasPrinted() && !solution.lesson().hasRaft();
+    return needsAdvice ? List.of(grading.hiddenPrints()) : printed;
   }
 
   private List<Map<String, Object>> checkOwnSteps() {
@@ -139,17 +145,10 @@ final class BrowserGrading implements Grading.Solution {
     return steps;
   }
 
-  /** Repeats the checks, and keeps only the prints of the script that the result describes. */
-  private void capturePrintsOfNextStep(Goal unfinished) {
-    for (StepCheck check : ChapterChecks.of(unfinished)) {
-      for (StepCheck.Script script : check.scripts()) {
-        prints.take();
-        StepCheck alone = new StepCheck(check.step(), List.of(script));
-        if (alone.run(reporting).state() == StepResult.State.NEXT) {
-          return;
-        }
-      }
-    }
+  /** Returns the lines since the previous call, and remembers whether the solution has printed. */
+  private List<String> takePrints() {
+    hasPrinted = hasPrinted() || !prints.isEmpty();
+    return prints.take();
   }
 
   @Override
@@ -164,7 +163,9 @@ final class BrowserGrading implements Grading.Solution {
 
   @Override
   public List<StepResult> checkSteps(Verdict verdict) {
-    return prints.discardedDuring(() -> StepCheck.runAll(reporting, verdict));
+    List<StepResult> results = StepCheck.runAll(reporting, verdict, this::takePrints);
+    takePrints(); // The prints of a script that has passed belong to no result.
+    return results;
   }
 
   @Override
@@ -174,7 +175,7 @@ final class BrowserGrading implements Grading.Solution {
 
   @Override
   public boolean hasPrinted() {
-    return prints.hasDiscarded();
+    return hasPrinted || prints.hasDiscarded();
   }
 
   private static int walks(List<Goal> some) {
@@ -252,7 +253,8 @@ final class BrowserGrading implements Grading.Solution {
     return Map.of(
         "id", result.step().id(),
         "state", result.state().word(),
-        "details", result.details());
+        "details", result.details(),
+        "note", result.isOverruled() ? StepList.note(result.step()) : "");
   }
 
   private static Map<String, Object> costs(CostTable table) {
@@ -277,7 +279,7 @@ final class BrowserGrading implements Grading.Solution {
     }
     StagePlays plays = new StagePlays(goal -> implementation);
     if (hasPrinted()) {
-      prints.take();
+      takePrints();
       plays.play(verdict.goal(), story.script());
     }
     return Map.of(

@@ -115,15 +115,9 @@ public final class Submissions {
   /** Returns our solution after a step as the student's files, by their paths. */
   public static Map<String, String> after(ChapterStep step) throws IOException {
     RaftLesson lesson = RaftLesson.of(OurSteps.goalOf(step));
-    List<String> ours = OurSteps.filesAfter(step);
     Map<String, String> files = new TreeMap<>();
-    for (int i = 0; i < ours.size(); i++) {
-      String kind = lesson.classes().get(i);
-      String text =
-          ours.get(i).replaceFirst("package .*;", "package " + lesson.packageName() + ";");
-      files.put(
-          lesson.packagePath() + "/My" + kind + ".java", text.replace("Plain" + kind, "My" + kind));
-    }
+    OurSteps.studentFilesAfter(step)
+        .forEach((name, text) -> files.put(lesson.packagePath() + "/" + name, text));
     return files;
   }
 

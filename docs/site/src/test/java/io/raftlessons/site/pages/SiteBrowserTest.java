@@ -13,6 +13,7 @@ import com.microsoft.playwright.FrameLocator;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
+import com.microsoft.playwright.assertions.LocatorAssertions.IsInViewportOptions;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.FilePayload;
 import io.raftlessons.browser.Controls;
@@ -47,6 +48,17 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class SiteBrowserTest extends SiteInChromium {
   private static final String LESSON = "lesson-01-election/index.html";
+
+  /** A script that uses up all room in the storage of the browser. */
+  static final String FILL_STORAGE =
+      """
+      let filler = '';
+      for (let size = 1 << 23; size > 0; size >>= 1) {
+        try {
+          localStorage.filler = filler + 'x'.repeat(size);
+          filler = localStorage.filler;
+        } catch (full) {}
+      }""";
 
   @Test
   void readerOfALineGuessesFollowsItsStoryByKeyboardAndSharesItWithAPhone() {
@@ -269,6 +281,84 @@ class SiteBrowserTest extends SiteInChromium {
     page.reload();
     assertThat(stepMarks()).hasText(new String[] {"next", "later", "later"});
     assertThat(page.locator(FAILURES)).hasCount(0);
+  }
+
+  @Test
+  void stuckStudentGoesOnFromOurCodeAndUndoesThat() throws IOException {
+    String mine = afterStepOfChapter4(1) + "// my work";
+    open(page, EMPTY_PAGE);
+    write(mine);
+    click("Run Stage 2");
+    assertThat(verdict()).hasText("Step 1 has passed. Step 2 is next.");
+    click("Show a hint");
+    click("Show the next hint");
+    click("Show the next hint");
+    page.click("#panel-hints section button");
+    assertThat(verdict()).hasText("Step 2 has passed. Step 3 is next.");
+    assertThat(editorText()).isEqualTo(afterStepOfChapter4(2));
+
+    click("Undo");
+    assertThat(verdict()).containsText("step 2 is open again.");
+    assertThat(editorText()).isEqualTo(mine);
+  }
+
+  @Test
+  void hintsOfTheStudentsStepStayAvailableWhenAMistakeReopensAnEarlierOne() throws IOException {
+    open(page, EMPTY_PAGE);
+    write(afterStepOfChapter4(2));
+    click("Run Stage 2");
+    assertThat(verdict()).containsText("Step 3 is next.");
+    write(afterStepOfChapter4(1));
+    click("Run Stage 2");
+    click("Show a hint for chapter 4, step 3");
+    assertThat(page.locator("#hint-subject")).hasValue("step-4.3");
+    assertThat(page.locator("#panel-hints h2")).hasText("Hint 1 of 3");
+
+    click("Run Stage 2");
+    assertThat(verdict()).containsText("Step 2 is still next.");
+    click("Hints");
+    assertThat(page.locator("#hint-subject")).hasValue("step-4.3");
+    click("Show a hint");
+    assertThat(page.locator("#hint-subject")).hasValue("step-4.2");
+  }
+
+  @Test
+  void longResultOnALaptopShowsWhatWasSeenAndLeavesTenLinesOfTheEditor() throws IOException {
+    page.setViewportSize(1366, 768);
+    open(page, emptyPage(RaftLesson.INGRESS));
+    write(Submissions.after(OurSteps.of(Goal.INGRESS).get(3)).values().iterator().next());
+    click("Run Stage 7");
+    assertThat(verdict()).containsText("Step 5 is next.");
+    IsInViewportOptions whole = new IsInViewportOptions().setRatio(0.99);
+    assertThat(verdict()).isInViewport(whole);
+    assertThat(page.locator(".step-details span:has-text('Seen')")).isInViewport(whole);
+    Number lineHeight = (Number) page.evaluate("workbench.editor.view.defaultTextHeight()");
+    assertThat(page.locator("#editor").boundingBox().height)
+        .isGreaterThan(10 * lineHeight.doubleValue());
+  }
+
+  @Test
+  void checkThatFailsAlthoughItsStagePassesGetsANoteWithItsPrints() throws IOException {
+    String higherTerm = "currentTerm = message.term();";
+    String restarts = higherTerm + "resetElectionTimer(); System.out.println(\"restarted\");";
+    open(page, ELECTION);
+    write(replaced(ElectionStep.oursAsMyRaft(), higherTerm, restarts));
+    click("Run Stage 1");
+    assertThat(verdict()).hasText("Your own Raft: 30 of 30 points");
+    assertThat(page.locator(".step-note")).containsText("the stage accepts your class");
+    assertThat(page.locator(".step-details")).containsText("Seen:");
+    assertThat(page.locator(".printed")).containsText("restarted");
+    assertThat(stepMarks().allTextContents()).containsOnly("passed");
+    assertThat(page.locator(FAILURES)).hasCount(0);
+  }
+
+  @Test
+  void openStepOfTheArchiveShowsThePrintsOfItsCheck() {
+    String publish = StartingFiles.emptyMethod(RaftLesson.ARCHIVE);
+    open(page, emptyPage(RaftLesson.ARCHIVE));
+    write(replaced(editorText(), publish, publish.replace("{}", "{ System.out.println(7 * 6); }")));
+    click("Run Stage 8");
+    assertThat(page.locator(".printed")).hasText("42");
   }
 
   @Test
@@ -711,15 +801,7 @@ class SiteBrowserTest extends SiteInChromium {
   void resetWarnsIfTheStorageHasNoRoomForTheEarlierVersion() throws IOException {
     open(page, LESSON);
     write(solved());
-    page.evaluate(
-        """
-        let filler = '';
-        for (let size = 1 << 23; size > 0; size >>= 1) {
-          try {
-            localStorage.filler = filler + 'x'.repeat(size);
-            filler = localStorage.filler;
-          } catch (full) {}
-        }""");
+    page.evaluate(FILL_STORAGE);
     page.click("#open-files");
     click("Reset");
     assertThat(page.innerText("#file-list")).contains("lost when you leave the page");

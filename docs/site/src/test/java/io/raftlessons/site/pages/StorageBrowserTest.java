@@ -277,6 +277,127 @@ class StorageBrowserTest {
     assertThat(text()).isEqualTo("// repacked\n");
   }
 
+  @Test
+  void codeThatOursReplacedOutlastsAReloadManyUsesAndManyResets() {
+    write(SPRING + EMPTY_PAGE, "// mine");
+    takeOurCodeAfter("step-4.1");
+    assertThat(text()).contains("class MyRaft").doesNotContain("// mine");
+    page.reload();
+    takeOurCodeAfter("step-4.2");
+    page.evaluate(
+        """
+        const [file] = workbench.files;
+        for (let i = 0; i <= WorkFile.MAX_VERSIONS; i++) {
+          file.replace(`// attempt ${i}`, 'the reset');
+          workbench.skip.to(workbench.steps.numbered('4.1'));
+        }""");
+    page.reload();
+    page.click("#open-files");
+    assertThat(page.locator("#file-list li:has-text('you took our code')")).hasCount(12);
+    page.locator("#file-list li:has-text('you took our code') button").last().click();
+    assertThat(text()).isEqualTo("// mine");
+  }
+
+  @Test
+  void undoBringsBackBothFilesAndKeepsAChangeToOurs() {
+    write(SPRING + Addresses.of(Addresses.emptyPage(RaftLesson.STORE)), "// my raft");
+    page.click("#file-tabs button:text-is('MyStore.java')");
+    type("// my store");
+    takeOurCodeAfter("step-12.2");
+    assertThat(text()).contains("class MyStore");
+    type("// changed");
+    page.click("#notice button:text-is('Undo')");
+    page.reload();
+    assertThat(page.evaluate("workbench.files.map(file => file.text)"))
+        .isEqualTo(List.of("// my raft", "// my store"));
+    restore("you went back");
+    assertThat(text()).isEqualTo("// changed");
+  }
+
+  @Test
+  void ourCodeReplacesNothingIfTheStorageHasNoRoomForACopy() {
+    write(SPRING + EMPTY_PAGE, "// mine");
+    page.evaluate(SiteBrowserTest.FILL_STORAGE);
+    for (int attempt = 0; attempt < 2; attempt++) {
+      takeOurCodeAfter("step-4.1");
+      assertThat(page.locator("#notice")).containsText("cannot keep a copy of MyRaft.java");
+      assertThat(text()).isEqualTo("// mine");
+    }
+
+    page.click("#open-files");
+    page.click("#file-list button:text-is('Reset')");
+    page.click("#close-files");
+    takeOurCodeAfter("step-4.1");
+    assertThat(text()).contains("nextIndex");
+    assertThat(page.locator("#notice")).containsText("does not save your work");
+  }
+
+  @Test
+  void twoTabsThatTakeOurCodeKeepEachOthersCopiesOutsideTheJavaFilesOfTheZip() throws IOException {
+    Page first = page;
+    write(SPRING + EMPTY_PAGE, "// first tab");
+    page = context.newPage();
+    page.navigate(SPRING + EMPTY_PAGE);
+    takeOurCodeAfter("step-4.1");
+    assertThat(first.locator("#notice")).containsText("Another tab has changed");
+    page = first;
+    type("// first tab again");
+    takeOurCodeAfter("step-4.2");
+
+    try (ZipFile zip = new ZipFile(downloadAll().toFile())) {
+      assertThat(zip.stream().map(ZipEntry::getName).filter(name -> name.contains(".java")))
+          .containsExactly("lesson-02-replication/" + Workbench.SOURCES + Workbench.MY_RAFT);
+      String kept = "kept/lesson-02-replication/MyRaft-";
+      assertThat(zip.getInputStream(zip.getEntry(kept + "1.txt"))).hasContent("// first tab");
+      assertThat(zip.getInputStream(zip.getEntry(kept + "2.txt"))).hasContent("// first tab again");
+    }
+  }
+
+  @Test
+  void passThatVersion011HasStoredMarksOnlyTheRequiredStepsAsPassed() {
+    Map.of(RaftLesson.MEMBERS, 5, RaftLesson.STORE, 3)
+        .forEach(
+            (lesson, required) -> {
+              page.navigate(SPRING + Addresses.of(Addresses.emptyPage(lesson)));
+              page.evaluate(
+                  "progress.save(workbench.name, {tasks: {[workbench.selected.id]: 'passed'}})");
+              assertThat(page.locator("article .step-state:text-is('passed')").count())
+                  .isEqualTo(required);
+            });
+  }
+
+  @Test
+  void chipOfStage2AndContinueLeadToTheChapterOfTheStudentsStep() {
+    page.navigate(SPRING + EMPTY_PAGE);
+    page.evaluate(
+        "progress.save('raft', {tasks: {}, steps: {'step-4.1': 'passed', 'step-4.2': 'next'}})");
+    page.reload();
+    page.click(".chip:text-is('Stage 2')");
+    assertThat(page.locator("h1:visible")).containsText("4. ");
+    type("// mine");
+    page.navigate(SPRING + "index.html");
+    page.click("#begin");
+    assertThat(page.locator("#step-4\\.2 + h3")).isInViewport();
+
+    page.evaluate(
+        """
+        const steps = {'step-4.1': 'passed', 'step-4.2': 'passed', 'step-4.3': 'passed'};
+        progress.save('raft', {tasks: {}, steps})""");
+    page.reload();
+    page.click(".chip:text-is('Stage 2')");
+    assertThat(page.locator("h1:visible")).containsText("5. ");
+  }
+
+  /** Opens all hints of a step, and clicks the button of the last one. */
+  private void takeOurCodeAfter(String step) {
+    page.click("#tab-hints");
+    page.selectOption("#hint-subject", step);
+    while (page.locator("#panel-hints h2").count() < 3) {
+      page.click("#panel-hints > p button");
+    }
+    page.click("#panel-hints section button");
+  }
+
   private void storeAsVersion05(String site) {
     page.navigate(site + "index.html");
     page.evaluate(
@@ -286,6 +407,10 @@ class StorageBrowserTest {
   /** Opens a page, and replaces the text of its editor. */
   private void write(String address, String text) {
     page.navigate(address);
+    type(text);
+  }
+
+  private void type(String text) {
     page.click("#editor");
     page.keyboard().press("Control+a");
     page.keyboard().insertText(text);

@@ -33,7 +33,7 @@ class Backup {
     const work = this.#work();
     if (!work.length) return 'You have not changed any file yet.';
     const verdicts = Object.fromEntries(work.map(({bench}) => [bench, progress.of(bench)]));
-    const entries = [...work.map(({path, text}) => [path, text]), [Backup.PROGRESS, JSON.stringify(verdicts)]];
+    const entries = [...work.map(({path, text}) => [path, text]), ...this.#keptEntries(), [Backup.PROGRESS, JSON.stringify(verdicts)]];
     this.#download(Backup.ZIP_NAME, zip.write(entries, new Date()), work);
     return `${Backup.ZIP_NAME} contains ${namesOf(work)}, and your progress.`;
   }
@@ -107,6 +107,12 @@ class Backup {
   /** Returns the files that the student has worked on, with their texts. An empty file would keep ./lab raft start from copying. */
   #work() {
     return this.courseFiles.map(file => ({...file, text: store.get(`file:${file.name}`)})).filter(({text}) => text);
+  }
+
+  /** Returns the path and the text of each kept version. The names do not end with ".java", so that no compiler or grader reads them. */
+  #keptEntries() {
+    return this.courseFiles.flatMap(({name, path}) => WorkFile.keptVersions(name).map(({text}, index) =>
+      [`kept/${path.split('/')[0]}/${baseName(name).replace('.java', '')}-${index + 1}.txt`, text]));
   }
 
   #download(name, content, files) {

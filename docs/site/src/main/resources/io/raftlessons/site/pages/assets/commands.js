@@ -11,6 +11,7 @@
 /** Matches a command of ./lab in a sentence. A capital letter distinguishes the name of a test from the next word. */
 const LAB_COMMAND = new RegExp(`(\\./lab(?: (?:${[
   '(?:start|hint|solution|watch) \\d\\.\\d',
+  '(?:hint raft|raft skip) \\d+\\.\\d+',
   '(?:hint|watch) raft(?: \\d)?',
   'raft(?: run| (?:diff|harm|story)(?: \\d)?| start(?: --reference)?| \\d)?',
   'play(?: raft| \\S+(?= --mine))?(?: --mine)?',
@@ -36,9 +37,10 @@ function offerFor(command, bench) {
   if (!bench) return undefined;
   if (first === 'play') return bench.hasServers ? offerToPlay(words.slice(1), bench) : undefined;
   if (bench.program === 'raft') {
+    if (words[2]?.includes('.')) return offerForStep(words, bench);
     if (first === 'hint' && second === 'raft') return {label: 'Show a hint', action: () => bench.hint(words[2])};
     if (first === 'watch' && second === 'raft') return {label: 'Check your steps', action: () => bench.run(words[2] ?? '')};
-    if (first !== 'raft' || second === 'run') return undefined;
+    if (first !== 'raft' || second === 'run' || second === 'skip') return undefined;
     if (second === 'diff') {
       const [{id, difference, solution}] = bench.tasks;
       return (difference ?? solution) && {label: `Show the ${difference ? 'difference' : 'solution'}`, action: () => bench.solution(id)};
@@ -61,6 +63,15 @@ function offerFor(command, bench) {
     solution: {label: 'Show the solution', action: () => bench.solution(second)},
     watch: {label: 'Run (Ctrl+Enter)', action: () => bench.run(second)},
   }[first];
+}
+
+/** @param {string[]} words the arguments of a command that names a step, such as "raft skip 4.2" @returns {Offer | undefined} */
+function offerForStep([first, second, number], bench) {
+  const step = bench.steps.numbered(number);
+  return step && {
+    'hint raft': {label: `Show a hint for step ${number}`, action: () => bench.hintOfStep(step.id)},
+    'raft skip': {label: `Take our code after step ${number}`, action: () => bench.skip.to(step)},
+  }[`${first} ${second}`];
 }
 
 /** @param {string[]} words the arguments of ./lab play @returns {Offer | undefined} */

@@ -2,8 +2,11 @@
 'use strict';
 
 const panel = {
-  /** The height up to which a result enlarges the panel, in percent of the workbench. A few lines of code stay visible. */
+  /** The height up to which a result enlarges the panel on a phone, in percent of the workbench. A few lines of code stay visible. */
   MAX_GROWN_PERCENT: 66,
+
+  /** The share of the workbench that a result leaves to the editor beside a text. */
+  MIN_EDITOR_PERCENT: 32,
 
   /** The height that the student has chosen, in percent of the workbench. */
   chosenPercent: Number($('splitter').ariaValueNow),
@@ -25,8 +28,12 @@ const panel = {
     const result = $('panel-result');
     if (result.hidden) return;
     this.shrink();
-    const needed = 100 * ($('tabs').offsetHeight + result.scrollHeight) / $('workbench').clientHeight;
-    if (result.scrollHeight > result.clientHeight) this.setHeight(Math.max(this.chosenPercent, Math.min(this.MAX_GROWN_PERCENT, Math.ceil(needed))));
+    if (result.scrollHeight <= result.clientHeight) return;
+    const percent = pixels => 100 * pixels / $('workbench').clientHeight;
+    const needed = Math.ceil(percent($('tabs').offsetHeight + result.scrollHeight));
+    const isBesideText = $('workbench').offsetLeft > 0;
+    const room = isBesideText ? Math.floor(percent($('panel').offsetHeight + $('editor').offsetHeight)) - this.MIN_EDITOR_PERCENT : this.MAX_GROWN_PERCENT;
+    this.setHeight(Math.max(this.chosenPercent, Math.min(room, needed)));
   },
 
   /** Returns to the height that the student has chosen, so that the editor has room again. */

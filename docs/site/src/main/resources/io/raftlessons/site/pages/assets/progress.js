@@ -17,13 +17,16 @@
  */
 
 const progress = {
+  /** The steps without which a stage of version 0.11 has passed. Its verdict says nothing about them. */
+  OPTIONAL_STEPS: ['step-8.6', 'step-12.4', 'step-12.5', 'step-12.6'],
+
   /** @returns {Progress} */
   of: bench => store.get(`progress:${bench}`, {tasks: {}}),
 
   /** Returns the last state of a step. Versions up to 0.11 have stored only the verdict on its stage. @returns {StepState | undefined} */
   ofStep(bench, stage, step) {
     const {tasks, steps} = this.of(bench);
-    return steps?.[step] ?? (tasks[stage] === 'passed' ? 'passed' : undefined);
+    return steps?.[step] ?? (tasks[stage] === 'passed' && !this.OPTIONAL_STEPS.includes(step) ? 'passed' : undefined);
   },
 
   /** Returns the present code of some files. @param {string[]} files @returns {Code} */
@@ -102,7 +105,9 @@ const progress = {
     const links = last && $('begin') ? all('a[data-task]').filter(a => a.dataset.bench === last.program) : [];
     // The front page has no link to a stage that a lesson grades again.
     const link = links.find(a => a.dataset.task === last.id) ?? links[0];
-    if (link) Object.assign($('begin'), {href: link.href, textContent: `Continue: ${link.textContent} ${link.title}`});
+    if (!link) return;
+    Object.assign($('begin'), {href: link.href, textContent: `Continue: ${link.textContent} ${link.title}`});
+    if (last.anchor) $('begin').hash = last.anchor;
   },
 };
 

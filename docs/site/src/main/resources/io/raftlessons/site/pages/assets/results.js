@@ -107,14 +107,17 @@ class Results {
     const comesLast = note => note.startsWith('warning:') || /\.\/lab (hint raft|raft story)/.test(note);
     const paragraph = note => this.#paragraph(note);
     const [firstFailure, ...otherFailures] = this.#failures(result);
+    const stepNotes = this.bench.steps.notesOfRun(result.steps ?? []);
     this.say(tone, result.headline.replace(/\s+[\d.]+ s$/, ''),
       nextSteps.length > 0 && el('p', {}, nextSteps.map(step => [step, ' '])),
       notes.filter(note => !comesLast(note)).map(paragraph),
       firstFailure,
+      !result.story && stepNotes,
       this.#printed(result),
       el('div', {id: 'story'}, result.story && this.#story(result.story)),
       el('div', {id: 'harm', tabIndex: -1}),
       otherFailures,
+      result.story && stepNotes,
       this.bench.steps.listOfRun(result.steps ?? []),
       notes.filter(comesLast).map(paragraph),
       this.#rows(result),
@@ -132,12 +135,23 @@ class Results {
       summary.link && el('p', {}, summary.link),
       this.bench.steps.listOfRun(result.steps),
       this.#printed(result),
+      summary.hint && el('p', {}, 'Your latest change may have caused this. ', summary.hint),
       result.notes.map(note => this.#paragraph(note)),
+      this.bench.steps.notesOfRun(result.steps),
       result.whenPointsCome && el('p', {className: 'soft'}, result.whenPointsCome),
       this.#rows({...result, rows: result.rows.filter(row => row.state !== 'unfinished' || row.points > 0)}),
       result.rowNotes.map(note => this.#paragraph(note)),
       this.#report(result));
+    // The button that leads to the next chapter matters more than the first check of that chapter.
+    if (!summary.link) this.#scrollToSeen();
     return true;
+  }
+
+  /** Scrolls until the end of the open step's check is in view. The headline stays in view too. */
+  #scrollToSeen() {
+    const area = $('panel-result');
+    const details = area.querySelector('[data-state=next] ~ .step-details');
+    if (details) area.scrollTop += Math.max(0, details.getBoundingClientRect().bottom - area.getBoundingClientRect().bottom);
   }
 
   #paragraph(note) {
@@ -155,7 +169,7 @@ class Results {
       el('h3', {}, 'So what? ', play && button('Open the harm in the diagram', () => this.bench.play(play, true), 'primary')),
       el(play ? 'pre' : 'p', {}, lines.join('\n')));
     this.#makeRoom();
-    $('panel-result').scrollTop += $('harm').getBoundingClientRect().top - $('panel-result').getBoundingClientRect().top;
+    $('panel-result').scrollTop += $('harm').getBoundingClientRect().top - $('panel-result').querySelector('.verdict').getBoundingClientRect().bottom;
     if ($('panel-result').contains(document.activeElement)) $('harm').focus({preventScroll: true});
     announce(play ? 'A story shows the harm that the mistake does.' : lines[0]);
   }

@@ -12,8 +12,13 @@
  * @property {string} article the id of the chapter
  * @property {string} place the address of the step's text
  * @property {string[]} hints The last hint has a sentence, and then our lines as a difference.
+ * @property {Record<string, string>} files our files after the step, by names such as "MyRaft.java"
  *
- * @typedef {{id: string, state?: StepState, details?: string[]}} StepResult The details say what the check of an open step did, expected and saw.
+ * @typedef {object} StepResult
+ * @property {string} id
+ * @property {StepState} state
+ * @property {string[]} details what a failed check did, expected and saw
+ * @property {string} note the sentences about a check that fails although its stage passes; empty for other steps
  */
 
 class Steps {
@@ -30,6 +35,40 @@ class Steps {
       }
     }
     progress.show();
+    store.watch(() => this.linkChips());
+  }
+
+  /** The steps of all stages of the workbench. @returns {Step[]} */
+  get all() {
+    return this.bench.tasks.flatMap(task => task.steps);
+  }
+
+  /** @param {string} [number] such as "4.2" @returns {Step | undefined} */
+  numbered(number) {
+    return this.all.find(({id}) => id === `step-${number}`);
+  }
+
+  /** @param {Step} step @returns {Task} */
+  stageOf(step) {
+    return this.bench.tasks.find(task => task.steps.includes(step));
+  }
+
+  /**
+   * Returns the anchor of the student's step, if an earlier chapter of this page than that of the stage has this step.
+   * @param {Task} stage
+   * @returns {string | undefined}
+   */
+  earlierAnchor(stage) {
+    const step = stage.steps.find(({id}) => progress.ofStep(this.bench.name, stage.id, id) !== 'passed');
+    return step?.place.startsWith('#') && step.article !== stage.article ? step.id : undefined;
+  }
+
+  /** Lets the chip of each stage lead to the chapter on which the student works. */
+  linkChips() {
+    for (const chip of all('#workbench .chip')) {
+      const task = this.bench.task(chip.dataset.task);
+      chip.setAttribute('href', `#${this.earlierAnchor(task) ?? task.anchor}`);
+    }
   }
 
   /** Remembers the states, so that the result can tell progress from a step that stays open. */
@@ -68,14 +107,19 @@ class Steps {
     return this.#lists(steps.filter(({chapter}) => chapters.includes(chapter)), step => {
       const mark = el('span', {className: 'step-state'}, step.state);
       mark.dataset.state = step.state;
-      return this.#item(step, mark, step.details.length > 0 && this.#details(step.details));
+      return this.#item(step, mark, step.details.length > 0 && !step.note && this.#details(step.details));
     });
+  }
+
+  /** Returns a note for each check that fails although its stage passes. @param {StepResult[]} results */
+  notesOfRun(results) {
+    return results.filter(({note}) => note).map(({note, details}) => el('section', {className: 'step-note'}, el('p', {}, note), this.#details(details)));
   }
 
   /**
    * Returns how far the student has come, or nothing if no step is next.
    * @param {StepResult[]} results
-   * @returns {{tone: 'good' | '', headline: string, link?: HTMLElement} | undefined}
+   * @returns {{tone: 'good' | '', headline: string, link?: HTMLElement, hint?: HTMLElement} | undefined}
    */
   summary(results) {
     const steps = this.#described(results);
@@ -88,17 +132,22 @@ class Steps {
     }
     // A green headline would suggest that the student's last change was right.
     if (this.#before[next.id] === 'next') return {tone: '', headline: `Step ${next.number} is still next. Compare "Expected" with "Seen".`};
-    if (this.#before[next.id] === 'passed') return {tone: '', headline: `${next.name} is open again.`};
+    if (this.#before[next.id] === 'passed') return {tone: '', headline: `${next.name} is open again.`, hint: this.#hintOfLeftStep(steps)};
     const passed = steps.findLast(({chapter, state}) => chapter === next.chapter && state === 'passed');
     return passed && this.#before[passed.id] !== 'passed'
       ? {tone: 'good', headline: `Step ${passed.number} has passed. Step ${next.number} is next.`}
       : {tone: '', headline: `Step ${next.number} is next.`};
   }
 
+  /** Returns a button for the hints of the step on which the student worked before an earlier step was reopened. */
+  #hintOfLeftStep(steps) {
+    const left = steps.find(({id, state}) => state === 'later' && ['next', 'optional'].includes(this.#before[id]));
+    return left && button(`Show a hint for ${left.name.toLowerCase()}`, () => this.bench.hintOfStep(left.id));
+  }
+
   /** @param {StepResult[]} results @returns {(Step & StepResult)[]} */
   #described(results) {
-    const steps = this.bench.tasks.flatMap(task => task.steps);
-    return results.map(result => ({...steps.find(({id}) => id === result.id), ...result}));
+    return results.map(result => ({...this.all.find(({id}) => id === result.id), ...result}));
   }
 
   /** Returns the number of the chapter that the student reads, if the next step begins the chapter after it. */

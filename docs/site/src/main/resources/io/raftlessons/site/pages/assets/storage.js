@@ -74,6 +74,13 @@ const store = {
     }
   },
 
+  /** Stores a value, and returns whether the browser has accepted it. Unlike {@link set}, forgets a refused value. */
+  trySet(key, value) {
+    const accepted = this.set(key, value);
+    this.unsaved.delete(key);
+    return accepted;
+  },
+
   /** Calls a function whenever another tab may have changed a value. @param {() => void} listener */
   watch(listener) {
     addEventListener('storage', listener);

@@ -28,6 +28,12 @@ class TaskPanels {
   /** A summary of what the panels show. They are redrawn only if it changes, because a redraw takes the focus away. */
   #shown = '';
 
+  /** The step or the task whose hints the last run suggests. @type {Task | Step} */
+  #suggested;
+
+  /** The subject of the hints. The student's choice lasts until a run suggests another subject. @type {Task | Step} */
+  #subject;
+
   /** @param {Workbench} bench */
   constructor(bench) {
     this.bench = bench;
@@ -38,7 +44,10 @@ class TaskPanels {
     const task = this.bench.selected;
     const missing = this.bench.missingMethods(task).length;
     const solved = progress.of(this.bench.name).tasks[task.id] === 'passed' || this.#revealed.has(task.id);
-    const subject = this.bench.steps.subjectOfHints(task);
+    const suggested = this.bench.steps.subjectOfHints(task);
+    if (suggested !== this.#suggested) this.#subject = this.#suggested = suggested;
+    const subject = this.#subject;
+    this.bench.steps.linkChips();
     const state = [task.id, missing, solved, subject.id, this.#hintsSeen(subject)].join();
     if (state === this.#shown) return;
     this.#shown = state;
@@ -49,9 +58,21 @@ class TaskPanels {
     progress.show();
   }
 
+  /** Chooses the subject of the hints. @param {string} [id] the id of a step or a stage, or undefined for the suggested subject */
+  choose(id) {
+    this.update(); // A story or another tab may have changed the suggested subject.
+    this.#subject = this.#subjects.find(subject => subject.id === id) ?? this.#suggested;
+    this.update();
+  }
+
+  /** The subjects among which the student can choose: each stage follows its steps. @returns {(Task | Step)[]} */
+  get #subjects() {
+    return this.bench.tasks.flatMap(task => [...task.steps, task]);
+  }
+
   /** Shows the next hint, or the last one again. */
   nextHint() {
-    const subject = this.bench.steps.subjectOfHints(this.bench.selected);
+    const subject = this.#subject;
     store.set(`hints:${subject.id}`, Math.min(subject.hints.length, this.#hintsSeen(subject) + 1));
     this.update();
     panel.show('hints');
@@ -125,20 +146,31 @@ class TaskPanels {
 
   /** @param {Task | Step} subject */
   #hints(subject) {
-    const {name, title, hints} = subject;
+    const {name, hints} = subject;
     const seen = this.#hintsSeen(subject);
     const isStep = 'chapter' in subject;
     const introduction = isStep
       ? 'This step has three hints: a question, the code in words, and our lines.'
       : `${name} has three hints: a question, what each method does, and pseudocode.`;
     return [
-      isStep && el('p', {}, el('b', {}, `${name}: ${title}.`), ' If you have written this step, click Run to go on.'),
+      this.bench.steps.all.length > 0 && this.#chooser(subject),
+      isStep && el('p', {}, `If you have written ${name.toLowerCase()}, click Run to go on.`),
       seen === 0 && el('p', {}, introduction),
       hints.slice(0, seen).map((hint, index) => el('section', {tabIndex: -1},
         el('h2', {}, `Hint ${index + 1} of ${hints.length}`),
-        isStep && index === hints.length - 1 ? this.#ourLines(hint) : this.#hintInWords(hint))),
+        isStep && index === hints.length - 1 ? this.#ourLines(subject, hint) : this.#hintInWords(hint))),
       seen < hints.length && el('p', {}, button(seen ? 'Show the next hint' : 'Show the first hint', () => this.nextHint())),
     ];
+  }
+
+  /** @param {Task | Step} shown */
+  #chooser(shown) {
+    const options = this.#subjects.map(({id, name, title}) => el('option', {value: id, selected: id === shown.id}, `${name}: ${title}`));
+    const onchange = ({target}) => {
+      this.choose(target.value);
+      $('hint-subject').focus();
+    };
+    return el('label', {className: 'chooser'}, 'Hints for', el('select', {id: 'hint-subject', onchange}, options));
   }
 
   #hintInWords(hint) {
@@ -146,9 +178,13 @@ class TaskPanels {
     return el('p', {className: 'lines'}, hint.replace(/\n(?! *\* |\w+: |See ) */g, ' ').replace(/^( *)\* /gm, '$1• '));
   }
 
-  #ourLines(hint) {
+  #ourLines(step, hint) {
     const [sentence, ...difference] = hint.split('\n');
-    return [el('p', {}, sentence), differenceBlock(difference)];
+    return [
+      el('p', {}, button('Take our code after this step', () => this.bench.skip.to(step)), ' if the lines below do not fit your class. Your own code is kept.'),
+      el('p', {}, sentence),
+      differenceBlock(difference),
+    ];
   }
 
   #locked(task) {

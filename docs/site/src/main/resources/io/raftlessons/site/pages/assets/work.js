@@ -39,6 +39,11 @@ class WorkFile {
     store.set(`file:${name}`, text);
   }
 
+  /** Returns the texts that {@link keep} has stored for a file, oldest first. @returns {Version[]} */
+  static keptVersions(name) {
+    return store.get(`kept:${name}`, []);
+  }
+
   static #addVersion(name, text, reason) {
     const others = store.get(`versions:${name}`, []).filter(version => version.text !== text);
     store.set(`versions:${name}`, [{text, time: Date.now(), reason}, ...others].slice(0, WorkFile.MAX_VERSIONS));
@@ -53,9 +58,9 @@ class WorkFile {
     return WorkFile.isUnsaved(this.name);
   }
 
-  /** The replaced texts, newest first. @returns {Version[]} */
+  /** The replaced texts and the kept ones, newest first. @returns {Version[]} */
   get versions() {
-    return store.get(`versions:${this.name}`, []);
+    return [...store.get(`versions:${this.name}`, []), ...WorkFile.keptVersions(this.name)].sort((a, b) => b.time - a.time);
   }
 
   /** The different texts that other courses of this host have for this file. A site that has moved finds its work there. */
@@ -69,8 +74,19 @@ class WorkFile {
    */
   replace(text, reason) {
     if (text === this.text) return;
-    this.#keep(this.text, reason);
+    this.#keepVersion(this.text, reason);
     this.edit(text);
+  }
+
+  /**
+   * Keeps the present text, and returns whether the browser has stored it. No later version displaces a kept text.
+   * @param {string} reason completes "before ..."
+   */
+  keep(reason) {
+    const {name, text} = this;
+    const kept = WorkFile.keptVersions(name);
+    if (text === this.starter || kept.some(version => version.text === text)) return true;
+    return store.trySet(`kept:${name}`, [...kept, {text, time: Date.now(), reason}]);
   }
 
   /** Changes only the part of the text that differs, so that the cursor and Undo keep working. */
@@ -88,14 +104,14 @@ class WorkFile {
     return store.get(`file:${this.name}`, this.starter);
   }
 
-  #keep(text, reason) {
+  #keepVersion(text, reason) {
     if (text !== this.starter) WorkFile.#addVersion(this.name, text, reason);
   }
 
   #save() {
     const found = this.#read();
     if (found !== this.#stored) {
-      this.#keep(found, 'this tab overwrote it');
+      this.#keepVersion(found, 'this tab overwrote it');
       this.notify(`Another tab has changed ${this.title} at the same time. You can restore the other tab's text under "Files".`);
     }
     const failedBefore = store.unsaved.has(`file:${this.name}`);

@@ -39,6 +39,7 @@ class Workbench {
     this.results = new Results(this);
     this.runner = new Runner(this);
     this.viewer = new Viewer(name, program, lesson);
+    this.skip = new Skip(this);
     this.startBar = origin && new StartBar(this, origin);
     new FilesDialog(this.files, sources, new Backup(courseFiles, this.files), file => {
       progress.forget(name);
@@ -136,6 +137,14 @@ class Workbench {
   /** Shows the next hint. @param {string} [id] undefined for the stage of the chapter that the reader sees */
   hint(id) {
     this.#open(id ?? this.#tasksOf(shownArticle())[0].id, 'hints');
+    this.panels.choose(undefined);
+    this.panels.nextHint();
+  }
+
+  /** Shows the next hint of a step, whatever state the step has. @param {string} id */
+  hintOfStep(id) {
+    this.#showView('code');
+    this.panels.choose(id);
     this.panels.nextHint();
   }
 
@@ -190,6 +199,7 @@ class Workbench {
     }
     if (task && !(task.id in states)) states[task.id] = result.passed ? 'passed' : open.includes(task.id) ? 'not started' : 'failed';
     progress.record(this.name, this.#tested, states, args === '' && result.max ? `${result.points} of ${result.max} points` : undefined, result.steps);
+    this.#remember(this.selected);
     this.panels.update();
     const unwritten = this.task(result.notStarted);
     if (unwritten) {
@@ -241,9 +251,9 @@ class Workbench {
     return this.#tasksOfPage.filter(task => [task, ...task.steps].some(part => part.article === article.id));
   }
 
-  /** Shows a sentence above the editor until the student closes it. */
-  notify(sentence) {
-    fill($('notice'), el('span', {}, sentence), button('Close', () => {
+  /** Shows a sentence above the editor until the student closes it. @param {HTMLElement} [action] a button that belongs to the sentence */
+  notify(sentence, action) {
+    fill($('notice'), el('span', {}, sentence), action, button('Close', () => {
       fill($('notice'));
       this.editor.view.focus();
     }));
@@ -322,7 +332,7 @@ class Workbench {
   }
 
   #remember(task) {
-    store.set('last-task', {program: this.name, id: task.id});
+    store.set('last-task', {program: this.name, id: task.id, anchor: this.steps.earlierAnchor(task)});
   }
 
   /** Selects the task that the address names, or else one of the chapter that the reader sees. */
