@@ -15,6 +15,8 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -33,6 +35,13 @@ class AgreementTest {
   private static final List<String> PROGRAMS =
       List.of("lesson-1", EMPTY_PAGE, "lesson-2", "lesson-3", "lesson-4");
   private static final String ROW = "%-40s %-6s %-32s %-32s %6s  %s%n";
+
+  @AutoClose private static Chromium chromium;
+
+  @BeforeAll
+  static void startBrowser() {
+    chromium = Chromium.start();
+  }
 
   static Stream<String> programs() {
     String chosen = System.getProperty("site.programs", String.join(",", PROGRAMS));
@@ -103,8 +112,7 @@ class AgreementTest {
   private static List<Timed> gradeInBrowser(
       String program, boolean hasAssistant, List<Submission> submissions) throws IOException {
     List<Timed> results = new ArrayList<>();
-    try (Chromium chromium = Chromium.start();
-        BrowserGrader browser = new BrowserGrader(chromium, program, hasAssistant)) {
+    try (BrowserGrader browser = new BrowserGrader(chromium, program, hasAssistant)) {
       for (Submission submission : submissions) {
         System.out.printf(
             Locale.ROOT,
