@@ -8,6 +8,7 @@ import io.raftlessons.runtime.Address;
 import io.raftlessons.runtime.DataDirectory;
 import io.raftlessons.runtime.Disk;
 import io.raftlessons.runtime.FileStableStore;
+import io.raftlessons.runtime.Host;
 import io.raftlessons.runtime.InmemTransport;
 import io.raftlessons.runtime.NetworkTransport;
 import io.raftlessons.runtime.RealDisk;
@@ -20,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +52,9 @@ public final class RaftBuilder {
   private String advertisedAddress = "";
 
   private boolean direct;
+
+  /** Returns the host that the server uses in place of the real one. Only tests replace it. */
+  private UnaryOperator<Host> hostWrapper = UnaryOperator.identity();
 
   RaftBuilder(Raft.Setup setup) {
     this.setup = setup;
@@ -132,6 +137,12 @@ public final class RaftBuilder {
     return this;
   }
 
+  /** Lets a test wrap the server's host, for example to shorten a timer. */
+  RaftBuilder wrapHost(UnaryOperator<Host> wrapper) {
+    hostWrapper = wrapper;
+    return this;
+  }
+
   /**
    * Opens the stores and starts the server. If that fails, nothing stays open.
    *
@@ -175,7 +186,7 @@ public final class RaftBuilder {
     }
     RealHost host = direct ? RealHost.direct(id, transport) : new RealHost(id, transport);
     owned.add(host::close);
-    return Raft.create(setup, machine, log, stable, snapshots, host);
+    return Raft.create(setup, machine, log, stable, snapshots, hostWrapper.apply(host));
   }
 
   /** Lets a transport listen, and returns the address of this server. */

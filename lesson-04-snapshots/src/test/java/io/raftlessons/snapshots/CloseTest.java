@@ -27,7 +27,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -198,13 +197,16 @@ class CloseTest {
   }
 
   @Test
-  @Tag("slow")
   void closeFailsAndKeepsTheLockUntilTheMachineReturns() throws IOException {
-    try (Raft raft = open(new Machine())) {
+    RaftBuilder builder =
+        Raft.builder(CONFIG)
+            .bootstrap()
+            .wrapHost(host -> new ShortTimerHost(host, Duration.ofSeconds(30)));
+    try (Raft raft = builder.open(directory, new Machine())) {
       hold(raft, "restore");
       assertThatThrownBy(raft::close)
           .isInstanceOf(IOException.class)
-          .hasMessageContainingAll("s1", "restore", "stay open");
+          .hasMessageContainingAll("s1", "restore", "after 30 s", "stay open");
       held = "";
       assertThatThrownBy(() -> open(new Machine())).hasMessageContaining("in use");
       mayReturn.complete(null);
