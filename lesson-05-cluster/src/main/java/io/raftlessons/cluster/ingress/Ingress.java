@@ -238,6 +238,11 @@ public final class Ingress implements AutoCloseable {
     client.close();
   }
 
+  /** Sets how long a connection must be idle before {@link #close} ends it. The default is 1 s. */
+  void setIdleTimeAtClose(Duration idle) {
+    connector.setShutdownIdleTimeout(idle.toMillis());
+  }
+
   private void stop() {
     try {
       server.stop();

@@ -202,7 +202,7 @@ final class IngressFixture implements AutoCloseable {
   public void close() {
     if (!closed) {
       closed = true;
-      ingress.close();
+      new QuickClose(ingress).close();
       loop.close();
     }
   }

@@ -9,6 +9,7 @@ import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.http.HttpSecurity;
 import io.raftlessons.cluster.http.LocalHttp;
 import io.raftlessons.cluster.ingress.Ingress;
+import io.raftlessons.cluster.ingress.QuickClose;
 import io.raftlessons.cluster.log.TestedLog;
 import io.raftlessons.cluster.node.Node;
 import io.raftlessons.cluster.node.NodeBuilder;
@@ -194,17 +195,18 @@ final class ReopenedCluster implements AutoCloseable {
             });
     node.version().raiseUnless(Optional::empty);
     nodes.put(name, node);
-    ingresses.add(
-        open.add(
-            new Ingress(
-                new Ingress.Options(
-                    "127.0.0.1", 0, name, 8, TIMEOUT, Reads.LEADER, HttpSecurity.NONE, List.of()),
-                node.client(),
-                node.capacity()::keyRules,
-                node.capacity()::stateBytes,
-                host.loop("router"),
-                new SimpleMeterRegistry(),
-                Optional.of(node.services()))));
+    Ingress ingress =
+        new Ingress(
+            new Ingress.Options(
+                "127.0.0.1", 0, name, 8, TIMEOUT, Reads.LEADER, HttpSecurity.NONE, List.of()),
+            node.client(),
+            node.capacity()::keyRules,
+            node.capacity()::stateBytes,
+            host.loop("router"),
+            new SimpleMeterRegistry(),
+            Optional.of(node.services()));
+    ingresses.add(ingress);
+    open.add(new QuickClose(ingress));
   }
 
   private void applied(Place place, long index, ServiceCommand command, ServiceReply reply) {
