@@ -15,6 +15,7 @@ import io.raftlessons.cluster.operator.wire.AddServerRequest;
 import io.raftlessons.cluster.operator.wire.Answer;
 import io.raftlessons.cluster.operator.wire.ChangeServerRequest;
 import io.raftlessons.cluster.operator.wire.Changed.Standing;
+import io.raftlessons.runtime.FreePorts;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -225,11 +226,12 @@ class ChangeCommandsTest {
     busy.stop(0);
   }
 
-  /** A node looks for a leader for 5 seconds, and asks ten times per second. */
+  /** A node looks for a leader for 5 seconds, and asks at most ten times per second. */
   @Test
   void commandIsRepeatedUntilThereIsALeader() {
+    cluster.adminOfNode4 = OptionalInt.of(FreePorts.next()); // Only node 5 answers.
     cluster.thenIsGone();
-    for (int asked = 0; asked < 120; asked++) {
+    for (int asked = 0; asked < 60; asked++) {
       cluster.thenNobodyLeads();
     }
     cluster.thenSays(failed(CONFLICT));
