@@ -3,6 +3,7 @@ package io.raftlessons.kvstore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.raftlessons.cluster.launcher.NodeArchive;
 import io.raftlessons.cluster.s3.EmbeddedS3;
 import io.raftlessons.emptypage.lesson5.PlainArchive;
 import io.raftlessons.emptypage.run.Answer;
@@ -57,6 +58,10 @@ class ByHandTest {
 
   private String mainClass = Main.class.getName();
   private String mine = ""; // the value of -Dmine
+
+  /** Whether the next process runs classes that the test has compiled. */
+  private boolean hasOwnClasses;
+
   private final Path data;
   private final int port =
       IntStream.generate(FreePorts::next)
@@ -83,7 +88,6 @@ class ByHandTest {
     ProcessBuilder builder =
         new ProcessBuilder(
             java,
-            "-XX:TieredStopAtLevel=1",
             "-Xms0",
             "-Xmx256m",
             "-Ddata=" + data,
@@ -91,16 +95,21 @@ class ByHandTest {
             "-Dtick=30",
             "-Dhttp.proxyHost=127.0.0.1",
             "-Dhttp.proxyPort=" + deadProxyPort,
-            "-Dmine=" + mine,
-            mainClass);
+            "-Dmine=" + mine);
+    NodeArchive archive = NodeArchive.get();
+    String classPath = archive.classPath();
+    if (hasOwnClasses) {
+      // The archive does not fit a class path with another beginning.
+      classPath = data.resolve("own") + File.pathSeparator + classPath;
+      builder.command().add("-XX:TieredStopAtLevel=1");
+    } else {
+      builder.command().addAll(archive.options());
+    }
+    builder.command().add(mainClass);
     builder.command().addAll(List.of(arguments));
     builder.environment().put("http_proxy", "http://127.0.0.1:" + deadProxyPort);
     builder.environment().keySet().removeAll(List.of("no_proxy", "NO_PROXY"));
-    builder
-        .environment()
-        .put(
-            "CLASSPATH",
-            data.resolve("own") + File.pathSeparator + System.getProperty("java.class.path"));
+    builder.environment().put("CLASSPATH", classPath);
     builder
         .redirectErrorStream(true)
         .redirectOutput(ProcessBuilder.Redirect.appendTo(data.resolve("output").toFile()));
@@ -214,8 +223,10 @@ class ByHandTest {
         Files.writeString(
             data.resolve("MyIngress.java"), ours.replace("PlainIngress", "MyIngress")));
     mine = "Ingress";
+    hasOwnClasses = true;
     java("run", "3");
     mine = "";
+    hasOwnClasses = false;
     assertThat(call(3, "GET", "/kv/Zebra")).isEqualTo("no value");
     assertThat(output()).contains("PlainStore, MyIngress");
     assertThat(call(1, "PUT", "/voters/3")).contains("\"voters\": [0, 1, 3]");
@@ -232,6 +243,7 @@ class ByHandTest {
     try (s3) {
       compile(Files.copy(VERSION_0_10.resolve("Main.java.txt"), data.resolve("Main.java")));
       mainClass = OLD_MAIN;
+      hasOwnClasses = true;
       lose("s0", "s1", "s2");
       initAndRunAMajority();
       assertThat(order(1, "book", "order-17")).isEqualTo("book");

@@ -48,7 +48,7 @@ final class StandaloneNodes implements AutoCloseable {
     static final Program CURRENT =
         new Program(
             NodeArchive.get().classPath(),
-            List.of(NodeArchive.get().options().split(" ")),
+            NodeArchive.get().options(),
             List.of(Main.class.getName(), "node"));
   }
 

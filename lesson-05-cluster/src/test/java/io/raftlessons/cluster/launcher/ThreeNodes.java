@@ -18,8 +18,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
@@ -34,11 +36,10 @@ public final class ThreeNodes implements AutoCloseable {
   public static final Duration TIMEOUT = Duration.ofSeconds(120);
 
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
-  private static final String CLASS_PATH = "java.class.path";
   private static final JsonMapper JSON = new JsonMapper();
 
-  /** The class path of this process, which {@link #close} restores. */
-  private final String ownClassPath;
+  /** The values that {@link #close} gives back to system properties; empty for an unset one. */
+  private final Map<String, Optional<String>> ownProperties = new TreeMap<>();
 
   private final Path data;
   private final Commands commands;
@@ -54,15 +55,23 @@ public final class ThreeNodes implements AutoCloseable {
    * @param data the data directory, which need not exist
    */
   public ThreeNodes(Path data) throws IOException {
+    this(data, NodeArchive.get().properties());
+  }
+
+  /**
+   * @param properties the system properties that this process has until {@link #close}. A command
+   *     passes its class path and its class archive on to the launcher and the nodes
+   */
+  ThreeNodes(Path data, Map<String, String> properties) throws IOException {
     this.data = data;
     commands = new Commands(data);
     set("RAFT_ELECTION_TIMEOUT", "1500ms");
     set("RAFT_HEARTBEAT_INTERVAL", "300ms");
     set("RAFT_READY_TIMEOUT", "2m");
-    NodeArchive archive = NodeArchive.get();
-    set("RAFT_JVM_OPTIONS", archive.options());
-    // The launcher starts the nodes with its own class path, and has that of this process.
-    ownClassPath = System.setProperty(CLASS_PATH, archive.classPath());
+    set("RAFT_JVM_OPTIONS", String.join(" ", NodeArchive.FAST));
+    properties.forEach(
+        (name, value) ->
+            ownProperties.put(name, Optional.ofNullable(System.setProperty(name, value))));
   }
 
   private static Set<ProcessHandle> descendants() {
@@ -212,6 +221,7 @@ public final class ThreeNodes implements AutoCloseable {
 
   @Override
   public void close() {
+    ownProperties.forEach(ThreeNodes::restoreProperty);
     if (Files.exists(data.resolve("control")) && run("status").code() == 0) {
       processes();
       assertThat(run("down").err()).isEmpty();
@@ -222,7 +232,10 @@ public final class ThreeNodes implements AutoCloseable {
       awaitEndOf(List.copyOf(seen));
     } finally {
       seen.forEach(ProcessHandle::destroyForcibly);
-      System.setProperty(CLASS_PATH, ownClassPath);
     }
+  }
+
+  private static void restoreProperty(String name, Optional<String> value) {
+    value.ifPresentOrElse(own -> System.setProperty(name, own), () -> System.clearProperty(name));
   }
 }

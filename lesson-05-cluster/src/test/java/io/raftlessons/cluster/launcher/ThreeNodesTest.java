@@ -19,11 +19,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
@@ -36,9 +38,11 @@ class ThreeNodesTest {
   private final List<Process> started = new ArrayList<>();
 
   @BeforeEach
-  void prepare() throws IOException {
+  void prepare(TestInfo test) throws IOException {
     data = temporary.resolve("raft-data");
-    cluster = new ThreeNodes(data);
+    // The quick tests start only one cluster, and a class archive would cost more than it saves.
+    cluster =
+        test.getTags().contains("slow") ? new ThreeNodes(data) : new ThreeNodes(data, Map.of());
   }
 
   @AfterEach
@@ -219,7 +223,9 @@ class ThreeNodesTest {
   }
 
   private Process foreground() throws IOException {
-    ProcessBuilder command = new ChildJvm().running(Main.class, "up");
+    List<String> options = new ArrayList<>(NodeArchive.FAST);
+    options.addAll(ClassArchive.ofThisProgram(false).launcherOptions());
+    ProcessBuilder command = new ChildJvm(options.toArray(String[]::new)).running(Main.class, "up");
     command.environment().putAll(cluster.commands().environment);
     command.redirectErrorStream(true);
     command.redirectOutput(temporary.resolve("output").toFile());
