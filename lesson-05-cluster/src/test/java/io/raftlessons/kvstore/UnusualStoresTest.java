@@ -17,13 +17,15 @@ import io.raftlessons.emptypage.store.Store;
 import io.raftlessons.emptypage.store.Store.StoreOutside;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs kvstore with stores that cannot forget, propose late, or have old data. */
+/** Runs kvstore with stores that cannot forget, allow no gaps, propose late, or have old data. */
 class UnusualStoresTest {
   private static final int UNTIL_EXPIRY = 7_500; // in ticks
 
@@ -38,6 +40,18 @@ class UnusualStoresTest {
     assertThat(cluster.append(0, "x".repeat(1_500_000), "")).isEqualTo(LabNode.FULL);
     cluster.append(0, "c", "");
     assertThat(state(cluster)).endsWith("\nk abc;1000000000 4 abc;");
+  }
+
+  @Test
+  void storeThatThrowsAtAGapGetsANewSessionOnlyAfterARejection() throws Exception {
+    newStore = GaplessStore::new;
+    OneThreadCluster cluster = start();
+    cluster.append(0, "a", "");
+    cluster.append(0, "b", "");
+    assertThat(cluster.append(0, "x".repeat(1_500_000), "")).isEqualTo(LabNode.FULL);
+    cluster.append(0, "c", "");
+    cluster.append(0, "d", "");
+    assertThat(state(cluster)).endsWith("\nk abcd;1000000000 2 ab;1000000001 2 abcd;");
   }
 
   @Test
@@ -136,6 +150,26 @@ class UnusualStoresTest {
     @Override
     public void restore(String snapshot) {
       store.restore(snapshot);
+    }
+  }
+
+  /** Throws if a client skips a number. */
+  private static final class GaplessStore extends KeepingStore {
+    private final Map<String, Integer> lastNumbers = new TreeMap<>();
+
+    GaplessStore(StoreOutside outside) {
+      super(outside);
+    }
+
+    @Override
+    public void apply(String command) {
+      String[] words = command.split(" ", -1);
+      int number = Integer.parseInt(words[1]);
+      if (number > lastNumbers.getOrDefault(words[0], 0) + 1) {
+        throw new IllegalStateException("a number is missing before " + command);
+      }
+      lastNumbers.put(words[0], number);
+      super.apply(command);
     }
   }
 
