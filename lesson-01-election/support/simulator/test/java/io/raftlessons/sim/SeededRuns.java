@@ -61,7 +61,7 @@ public final class SeededRuns {
             simulation.play(seed);
           } catch (IOException e) {
             throw new UncheckedIOException("repeat: " + repeat + seed, e);
-          } catch (AssertionError | RuntimeException e) {
+          } catch (Error | RuntimeException e) {
             throw new AssertionError(e + "\nrepeat: " + repeat + seed, e);
           }
         };

@@ -11,12 +11,14 @@ import io.raftlessons.replication.Replication;
 import io.raftlessons.replication.ReplicationConfig;
 import io.raftlessons.replication.ReplicationParts;
 import io.raftlessons.sim.Scenario;
+import io.raftlessons.sim.SeededRuns;
 import io.raftlessons.sim.SimWorld;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 
 /** Simulates state machines that are slower than the log. */
 class SlowMachinesTest {
@@ -70,20 +72,24 @@ class SlowMachinesTest {
 
   @Test
   @Tag("slow")
-  void slowStateMachinesLoseNothingAndMemoryStaysWithinItsLimit() {
+  @Tag(SeededRuns.TAG)
+  void slowStateMachinesLoseNothingAndMemoryStaysWithinItsLimit(TestInfo test) {
     ReplicationScenario scenario =
         new ReplicationScenario(ElectionParts.ELECTION, this::create, ReplicationParts.READS)
             .withSlowMachines();
-    for (long seed = 1; seed <= 12; seed++) {
-      servers.clear();
-      Scenario.Run run = scenario.prepare(seed);
-      run.world().after(0, () -> look(run.world()));
-      run.play();
-      busy += run.world().reach().of("write failed: Busy");
+    SeededRuns.Simulation simulation =
+        seed -> {
+          servers.clear();
+          Scenario.Run run = scenario.prepare(seed);
+          run.world().after(0, () -> look(run.world()));
+          run.play();
+          busy += run.world().reach().of("write failed: Busy");
+        };
+    if (SeededRuns.play(test, 1, 12, simulation)) {
+      assertThat(busy).as("refused writes").isPositive();
+      assertThat(most)
+          .as("largest number of entries that a state machine was behind")
+          .isGreaterThan(50);
     }
-    assertThat(busy).as("refused writes").isPositive();
-    assertThat(most)
-        .as("largest number of entries that a state machine was behind")
-        .isGreaterThan(50);
   }
 }

@@ -36,6 +36,11 @@ record ReleasedProgram(String version, String commit, RuleLevel level) {
   private static final List<String> REGION =
       List.of("-Duser.language.format=ar", "-Duser.country.format=EG");
 
+  /** Returns whether the release keeps a history of snapshots in S3, as all do from 0.11 on. */
+  boolean keepsHistory() {
+    return Integer.parseInt(version.split("\\.", -1)[1]) >= 11;
+  }
+
   /** Returns the program. Creates a directory for it unless the working tree has its classes. */
   Program prepare(Path directory) throws IOException, InterruptedException {
     Optional<Path> classes = storedClasses(directory);

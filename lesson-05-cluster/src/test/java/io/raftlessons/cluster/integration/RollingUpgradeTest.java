@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Replaces the program of a running cluster under load, one node at a time: a released program by
- * this one. The cluster of the last release also has a bucket.
+ * this one. The cluster of a release that keeps a history of snapshots also has a bucket.
  */
 @Tag("slow")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
@@ -64,7 +64,7 @@ class RollingUpgradeTest {
     // Each restart takes seconds, so only the last two levels return in the middle of the upgrade.
     boolean goesBack = level.ordinal() >= RuleLevel.LATEST.ordinal() - 1;
     boolean rulesChange = level != RuleLevel.LATEST;
-    boolean hasBucket = release.equals(Iterables.getLast(ReleasedProgram.ALL));
+    boolean hasBucket = release.keepsHistory();
     Program released = release.prepare(temporary.resolve("release"));
     try (SdkServices services = new SdkServices(temporary.resolve("services"));
         EmbeddedS3 store =
