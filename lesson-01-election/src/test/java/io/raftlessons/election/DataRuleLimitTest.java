@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that only a dangerous way to count votes limits the score to 60 points. */
 @Tag("slow")
+@Tag("release")
 class DataRuleLimitTest {
   @Test
   void quorumWithoutACheckOfTheOwnVoteFailsNoTest() throws IOException {

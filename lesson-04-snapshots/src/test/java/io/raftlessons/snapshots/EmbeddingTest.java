@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Compiles and runs programs that embed {@link Raft}, but without Maven. */
 @Timeout(120)
 @Tag("slow")
+@Tag("release")
 class EmbeddingTest {
   private static final Path PROJECT = Path.of("..", "docs", "embedding");
 

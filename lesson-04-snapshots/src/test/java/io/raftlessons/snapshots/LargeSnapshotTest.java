@@ -44,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
  * heap of 256 MiB: {@code ./mvnw -q -Plarge -pl lesson-04-snapshots -am test}.
  */
 @Tag("slow")
+@Tag("release")
 class LargeSnapshotTest {
   private static final long BYTES = Long.getLong("large.bytes", 24L << 20);
   private static final Duration PATIENCE = Duration.ofMinutes(5);

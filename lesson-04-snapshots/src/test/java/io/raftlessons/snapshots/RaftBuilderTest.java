@@ -130,6 +130,7 @@ class RaftBuilderTest {
 
   @Test
   @Tag("slow")
+  @Tag("release")
   void statsAndTheFailedAddVoterSayWhyAServerIsUnreachable() throws IOException {
     try (Raft raft = builder("a").listen(freeAddress()).bootstrap().open(directory, new Count())) {
       applyAsLeader(raft);

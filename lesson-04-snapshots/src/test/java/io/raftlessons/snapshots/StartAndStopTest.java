@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The number of processors decides which loops share a thread, so each needs a JVM of its own. */
 @Tag("slow")
+@Tag("release")
 @SuppressWarnings("deprecation") // The direct mode must keep working.
 class StartAndStopTest {
   private static final int STARTS = 24;

@@ -21,6 +21,7 @@ class StateMachineCheckTest {
   }
 
   @Tag("slow")
+  @Tag("release")
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = WAITING)
   void fullRunFindsLateMistakesAndAcceptsRightDesigns(Design design) {

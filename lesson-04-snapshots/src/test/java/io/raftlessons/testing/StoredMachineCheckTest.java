@@ -49,6 +49,7 @@ class StoredMachineCheckTest {
 
   @Test
   @Tag("slow")
+  @Tag("release")
   void rightMachinePasses() {
     check(Mistake.NONE);
     assertNothingIsLeft();

@@ -57,6 +57,7 @@ class UpgradeCheckTest {
 
   @Test
   @Tag("slow")
+  @Tag("release")
   void versionThatOnlyReadsAnotherFormatPasses() {
     old.upgradeTo(version(1, 1, Set.of(1, 2))).run();
   }

@@ -57,6 +57,7 @@ class OurCostsTest {
   @ParameterizedTest
   @EnumSource(from = "ELECTION", to = "STORE")
   @Tag("slow")
+  @Tag("release")
   void tunedRaftPassesWithAllPoints(Goal stage) {
     for (Implementation tuned : stage.hasChanges() ? List.of(TUNED_5) : List.of(TUNED_2, TUNED_5)) {
       assertThat(Checker.check(tuned, stage).story().map(Story::lines)).isEmpty();
@@ -67,6 +68,7 @@ class OurCostsTest {
   @ParameterizedTest
   @EnumSource
   @Tag("slow")
+  @Tag("release")
   void manualNamesTheRowAndLinksToItsProductionClass(Cost cost) throws IOException {
     assertThat(Path.of("..", cost.path())).isRegularFile();
     assertThat(TextFile.readString(Path.of("../docs/learn/plain-raft.md")).lines())

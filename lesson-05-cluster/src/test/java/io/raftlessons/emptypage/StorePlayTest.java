@@ -102,6 +102,7 @@ class StorePlayTest {
 
   @Test
   @Tag("slow")
+  @Tag("release")
   void randomPlaySkipsButtonsThatAreRefused() {
     for (int seed = 1; seed <= 5; seed++) {
       PlayAnswers answers = new PlayAnswers((lesson, bug) -> Optional.of(play));

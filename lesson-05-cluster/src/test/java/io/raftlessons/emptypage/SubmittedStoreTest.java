@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the instructor's grader of lesson 5 on a student's own Raft, store, ingress and archive. */
 @Tag("slow")
+@Tag("release")
 class SubmittedStoreTest {
   private static final String PACKAGE = "package io.raftlessons.emptypage.lesson5; ";
 

@@ -70,6 +70,7 @@ class UnusualStoresTest {
 
   @Test
   @Tag("slow")
+  @Tag("release")
   void storeThatProposesLateStopsGrowingWhenItIsFull() throws Exception {
     newStore = LateStore::new;
     OneThreadCluster cluster = start();

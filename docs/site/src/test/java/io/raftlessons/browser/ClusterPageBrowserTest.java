@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the cluster page in Chromium. The nodes are admin servers in this JVM. */
 @Tag("slow")
+@Tag("release")
 class ClusterPageBrowserTest {
   @AutoClose private static Chromium chromium;
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that {@code docs/play.html} has the present servers and the present page. */
 @Tag("slow")
+@Tag("release")
 class PlayFileBrowserTest {
   private static final String OUTDATED = "docs/play.html is outdated. Run .ci/regenerate play";
 

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the page of {@code ./lab play} in Chromium. */
 @Tag("slow")
+@Tag("release")
 class PlayPageBrowserTest {
   private static final int MAX_CLICKS = 30;
 

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the trace page in Chromium. The tests open the page from a file, without a web server. */
 @Tag("slow")
+@Tag("release")
 class TracePageBrowserTest {
   /** Returns the texts of a diagram that an arrow may cross, or that end outside the diagram. */
   private static final String UNREADABLE_TEXTS =

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests only our network, because keep-alive is optional for students. */
 @Tag("slow")
+@Tag("release")
 class KeepAliveTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(40);
 

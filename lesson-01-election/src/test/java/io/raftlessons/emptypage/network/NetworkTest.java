@@ -41,6 +41,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 
 /** Tests a network with real gRPC on loopback: ours in the build, and yours in ./lab network. */
 @Tag("slow")
+@Tag("release")
 @TestMethodOrder(OrderAnnotation.class)
 class NetworkTest {
   /** Leaves time for a busy machine. A test that passes does not wait this long. */

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the search for stories in a lesson. A number of walks limits each search, not a time. */
 @Tag("slow")
+@Tag("release")
 public abstract class StorySuite {
   private static final int WALKS = Integer.getInteger("story.walks", 1_500);
 

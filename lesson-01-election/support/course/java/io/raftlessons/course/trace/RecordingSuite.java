@@ -119,6 +119,7 @@ public abstract class RecordingSuite {
 
   @Test
   @Tag("slow")
+  @Tag("release")
   void figuresMatchTheirRuns() throws IOException {
     Path directory = Path.of("figures");
     if (!Files.exists(directory.resolve("figures.txt"))) {

@@ -16,6 +16,7 @@ public abstract class TraceSuite extends RecordingSuite {
 
   @Test
   @Tag("slow")
+  @Tag("release")
   void recordingDoesNotChangeTheRun() {
     for (long seed = 1; seed <= SEEDS; seed++) {
       Scenario.Run bare = traces().simulation().prepare(seed);

@@ -152,6 +152,7 @@ class ControlLaneTest {
 
     @Test
     @Tag("slow")
+    @Tag("release")
     void frameThatTakesLongerThanTheAliveTimeoutDoesNotBreakItsConnection() throws IOException {
       connectThroughProxy(Duration.ofSeconds(1));
       a.send(LARGE);

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(300)
 @Tag("slow")
+@Tag("release")
 class GrpcFuzzTest extends NetworkFixture {
   private static final int FRAMES = 2_000;
   private static final int GREETINGS = 200;

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
+@Tag("release")
 class GrpcRefusalTest extends HandshakeContract {
   @Override
   NetworkTransport create(GrpcOptions options) {

@@ -51,6 +51,7 @@ class HostAddressesTest extends NetworkFixture {
   }
 
   @Tag("slow")
+  @Tag("release")
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void nextAddressIsTriedIfTheFirstIsSilent(boolean overGrpc) throws IOException {

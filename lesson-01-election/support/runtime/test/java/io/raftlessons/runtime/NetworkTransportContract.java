@@ -139,6 +139,7 @@ abstract class NetworkTransportContract extends NetworkFixture {
    */
   @Test
   @Tag("slow")
+  @Tag("release")
   void peerThatIsAddedWhileMessagesAreSentRefusesNoConnection() throws InterruptedException {
     NetworkTransport a = start("a");
     NetworkTransport b = start("b");
@@ -190,6 +191,7 @@ abstract class NetworkTransportContract extends NetworkFixture {
 
   @Test
   @Tag("slow")
+  @Tag("release")
   void messagesToAnUnreachablePeerAreDropped() {
     NetworkTransport a = start("a");
     NetworkTransport b = start("b");
@@ -257,6 +259,7 @@ abstract class NetworkTransportContract extends NetworkFixture {
 
   @Test
   @Tag("slow")
+  @Tag("release")
   void hungPeerDoesNotDelayMessagesToOthers() {
     NetworkTransport a =
         start(
@@ -413,6 +416,7 @@ abstract class NetworkTransportContract extends NetworkFixture {
   @ParameterizedTest
   @CsvSource({"true,true", "true,false", "false,true", "false,false"})
   @Tag("slow")
+  @Tag("release")
   void machineAtTheNewAddressReplacesTheRunningOldOne(boolean leads, boolean removedFirst) {
     NetworkTransport a = start("a");
     a.leadership(() -> leads);
@@ -434,6 +438,7 @@ abstract class NetworkTransportContract extends NetworkFixture {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   @Tag("slow")
+  @Tag("release")
   void leaderDoesNotUseTheOldAddressWhileTheNewOneIsDown(boolean added) {
     NetworkTransport a = start("a");
     a.leadership(() -> true);
@@ -488,6 +493,7 @@ abstract class NetworkTransportContract extends NetworkFixture {
 
   @Test
   @Tag("slow")
+  @Tag("release")
   void connectionToARemovedMemberEndsButRepliesStillReachIt() {
     NetworkTransport a = start(options("a").alive(Duration.ofMillis(50), Duration.ofSeconds(1)));
     NetworkTransport b = start(options("b").alive(Duration.ofMillis(50), SOON));
@@ -517,6 +523,7 @@ abstract class NetworkTransportContract extends NetworkFixture {
 
   @Test
   @Tag("slow")
+  @Tag("release")
   void pauseOfTheNetworkThreadDoesNotEndItsConnections() {
     Duration timeout = Duration.ofMillis(400);
     NetworkTransport a = start(options("a").alive(Duration.ofMillis(50), timeout));

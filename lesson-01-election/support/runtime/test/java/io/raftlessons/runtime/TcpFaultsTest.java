@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Bad clients, bad peers and slow name servers must cost only their own connection. */
 @Tag("slow")
+@Tag("release")
 @Timeout(120)
 class TcpFaultsTest extends NetworkFixture {
   private static final StreamHeader HELLO = hello(StreamHeader.VERSION, "x", "b", "127.0.0.1:1");

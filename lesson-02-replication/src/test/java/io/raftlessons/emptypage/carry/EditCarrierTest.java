@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Edits a small repository. The tag keeps the test out of the build of a user without Git. */
 @Tag("slow")
+@Tag("release")
 class EditCarrierTest {
   private static final String SOLUTION =
       """

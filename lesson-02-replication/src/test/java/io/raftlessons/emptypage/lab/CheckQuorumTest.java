@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests check-quorum in our solutions, because the checker does not demand it. */
 @Tag("slow")
+@Tag("release")
 class CheckQuorumTest {
   private record Post(int from, int to, Object message) {}
 

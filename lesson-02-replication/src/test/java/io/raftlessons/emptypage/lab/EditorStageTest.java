@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what OwnStepsTest shows in an editor. */
 @Tag("slow")
+@Tag("release")
 class EditorStageTest {
   @TempDir Path root;
 

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * already ends in the harm.
  */
 @Tag("slow")
+@Tag("release")
 class ExperimentsTest {
   private static final Pattern ANSWER = Pattern.compile("<!-- variant (\\w+) -->(.*?)</details>");
   private static final Pattern RULE = Pattern.compile("The broken rule is \"([^\"]+)\"");

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
+@Tag("release")
 class PartialCreditTest {
   private static final Edit OLD_VOTES = new Edit("votes.clear();", "");
   private static final Edit FIGURE_8 = new Edit("&& termAt(index) == currentTerm", "");

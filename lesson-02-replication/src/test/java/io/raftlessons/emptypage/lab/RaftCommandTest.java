@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code ./lab raft} on copies of PlainRaft with one mistake each. */
 @Tag("slow")
+@Tag("release")
 class RaftCommandTest {
   private static final String TICK = "public void tick() {";
 

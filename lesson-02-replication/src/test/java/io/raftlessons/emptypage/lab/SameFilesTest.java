@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks that {@code ./lab raft} and the instructor's grader compile the same files. */
 @Tag("slow")
+@Tag("release")
 class SameFilesTest {
   private static final String PACKAGE = "package io.raftlessons.emptypage;\n";
   private static final String MY_RAFT =

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("slow")
+@Tag("release")
 class StageGraderTest {
   private final AtomicInteger calls = new AtomicInteger();
 

@@ -66,6 +66,7 @@ class SubmittedRaftTest {
 
   @Test
   @Tag("slow")
+  @Tag("release")
   void tableHasTheScoreOfMyRaftOrTheReasonBesideThePointsOfTheLesson() throws Exception {
     Files.writeString(
         submit("a-right", CLEAR, CLEAR + "new Timeouts();").resolve("Timeouts.java"),
@@ -107,6 +108,7 @@ class SubmittedRaftTest {
 
   @Test
   @Tag("slow")
+  @Tag("release")
   void gradescopeShowsTheScoreOfMyRaftAndKeepsThatOfTheLesson() throws Exception {
     Path results = root.resolve("results.json");
     GradeSubmission.main(new String[] {submit("a", CLEAR, CLEAR).toString(), results.toString()});
@@ -118,6 +120,7 @@ class SubmittedRaftTest {
 
   @Test
   @Tag("slow")
+  @Tag("release")
   void chosenTrackMakesThePointsOfMyRaftTheGrade() throws Exception {
     System.setProperty(TRACK, "own_raft");
     Path jane = Files.createDirectories(root.resolve("in/Jane Doe_1_assignsubmission_file"));
@@ -143,6 +146,7 @@ class SubmittedRaftTest {
 
   @Test
   @Tag("slow")
+  @Tag("release")
   void studentsWhoStartFromOurElectionAreNotSuspectedOfCopying() throws Exception {
     for (String student : List.of("ann", "bob")) {
       Path directory = Files.createDirectories(root.resolve("in").resolve(student));

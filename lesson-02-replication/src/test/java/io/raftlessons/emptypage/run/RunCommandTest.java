@@ -51,6 +51,7 @@ class RunCommandTest {
   /** At the end only the restarted server and one other server run, so both must take part. */
   @Test
   @Tag("slow")
+  @Tag("release")
   void valueSurvivesTheCutAndTheKillOfTheLeader() throws Exception {
     // A request can time out during an election on a busy machine, so each read is typed twice.
     String get = "get color\nget color\n";
@@ -94,6 +95,7 @@ class RunCommandTest {
 
   @Test
   @Tag("slow")
+  @Tag("release")
   void serversThatStartSlowlyAreNotTakenForStuckAndGetTimeToElect() throws Exception {
     String slowly =
         "while (busy++ < 110) java.util.concurrent.locks.LockSupport.parkNanos(100_000_000);";

@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Plays {@code why/harms.txt}. With {@code -Dharms.search=SECONDS}, also repairs that file. */
 @Tag("slow")
+@Tag("release")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class StoredHarmsTest {
   private static final String MOVE = "# Move ";

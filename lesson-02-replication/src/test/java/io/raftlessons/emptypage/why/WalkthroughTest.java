@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that the marks cover our solutions. {@link MarkedVariantsTest} runs their variants. */
 @Tag("slow")
+@Tag("release")
 class WalkthroughTest {
   private static Walkthrough walkthrough = new Walkthrough(List.of());
 

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests {@code ./lab raft why} in lesson 2. */
 @Tag("slow")
+@Tag("release")
 class WhyCommandTest {
   private static String why(String args) throws IOException, InterruptedException {
     ByteArrayOutputStream output = new ByteArrayOutputStream();

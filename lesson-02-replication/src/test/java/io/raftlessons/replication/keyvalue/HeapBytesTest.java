@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Compares the estimated heap of a partition with the size of its objects. */
 @Tag("slow")
+@Tag("release")
 class HeapBytesTest {
   private static final Limits LIMITS =
       new Limits(1_000, 200_000, 1_000, 1_000, 200_000, 100, 1 << 20, 1L << 30);

@@ -16,6 +16,7 @@ class TextMapTest {
 
   @Test
   @Tag("slow")
+  @Tag("release")
   void mapBehavesLikeATreeMapAndOldVersionsDoNotChange() {
     for (int seed = 0; seed < 100; seed++) {
       Random random = new Random(seed);

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
+@Tag("release")
 class ReplicationPlayTest extends PlaySuite {
   @Override
   protected LessonPlay play() {

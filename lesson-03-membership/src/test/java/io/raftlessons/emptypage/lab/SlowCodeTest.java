@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the limits on loops with our solution, to which each test adds needless work. */
 @Tag("slow")
+@Tag("release")
 class SlowCodeTest {
   private static final String TICK = "ticksSinceLeader++;";
   private static final String EACH_UNCOMMITTED_ENTRY = "int wanted = index;";

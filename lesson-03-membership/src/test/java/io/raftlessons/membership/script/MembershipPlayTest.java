@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
+@Tag("release")
 class MembershipPlayTest extends PlaySuite {
   @Override
   protected LessonPlay play() {

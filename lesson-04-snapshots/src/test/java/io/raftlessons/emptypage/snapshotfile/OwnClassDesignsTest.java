@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks that the tests of chapters 3, 7 and 10 tell typical mistakes from other right designs. */
 @Tag("slow")
+@Tag("release")
 class OwnClassDesignsTest {
   /** Runs the mistakes side by side, because those of a network fail only after a timeout. */
   private final ExecutorService threads = Executors.newCachedThreadPool();

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs {@link StateMachineCheck} on the state machines of the lessons and of the guide. */
 @Tag("slow")
+@Tag("release")
 class OwnMachinesTest {
   @Test
   void wordsPassTheCheck() {

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that the snapshot store that the guide names as a model uses only the public API. */
 @Tag("slow")
+@Tag("release")
 class OwnStoreTest {
   private static final Path MODEL =
       Path.of("src/main/java/io/raftlessons/snapshots/InmemSnapshotStore.java");

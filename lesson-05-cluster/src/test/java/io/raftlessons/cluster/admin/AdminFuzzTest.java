@@ -20,6 +20,7 @@ import org.slf4j.LoggerFactory;
  * requests, {@code -Dfuzz.seed=N} the random seed.
  */
 @Tag("slow")
+@Tag("release")
 class AdminFuzzTest {
   private static final Logger log = LoggerFactory.getLogger("io.raftlessons.reach");
 

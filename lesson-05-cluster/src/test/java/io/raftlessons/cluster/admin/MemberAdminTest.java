@@ -48,6 +48,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** ChangeCommandsTest tests the requests that change the members. */
 @Tag("slow")
+@Tag("release")
 class MemberAdminTest {
   private static final String OLD_COMMAND = "/operator/ReadSnapshot?node=node-1:5122&millis=60000";
 

@@ -19,6 +19,7 @@ import tools.jackson.databind.node.StringNode;
 
 /** No text in a request may keep the admin port busy or cause an internal error. */
 @Tag("slow")
+@Tag("release")
 class OddAdminTextTest {
   private static final int LENGTH = 3_000;
 

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The liveness probe asks the admin port, so no client may keep the port from answering. */
 @Tag("slow")
+@Tag("release")
 class SlowAdminClientsTest {
   private static final String HOST = " HTTP/1.1\r\nHost: x\r\n";
   private static final String CLOSE = HOST + "Connection: close\r\n\r\n";

@@ -75,6 +75,7 @@ class AdminHttpTest {
 
   @Test
   @Tag("slow")
+  @Tag("release")
   void nodeThatStopsDuringTheHandshakeHasNoWrongSettings() {
     String closeNotify = "\u0015\u0003\u0003\u0000\u0002\u0001\u0000";
     // On a busy machine, the first handshakes take longer than a connection may take.
@@ -88,6 +89,7 @@ class AdminHttpTest {
 
   @Test
   @Tag("slow")
+  @Tag("release")
   void requestWaitsForAsLongAsTheNodeAnswersOthers() throws Exception {
     CompletableFuture<HttpExchange> snapshot = new CompletableFuture<>();
     node.createContext("/snapshots", snapshot::complete);

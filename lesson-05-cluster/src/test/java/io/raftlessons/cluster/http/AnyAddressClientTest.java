@@ -81,6 +81,7 @@ class AnyAddressClientTest {
 
   @Test
   @Tag("slow")
+  @Tag("release")
   void certificateIsVerifiedForTheNameAndNotForTheAddress(@TempDir Path directory)
       throws Exception {
     TestAuthority authority = new TestAuthority(directory, "shop");

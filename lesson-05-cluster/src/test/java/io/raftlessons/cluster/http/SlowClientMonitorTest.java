@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
+@Tag("release")
 class SlowClientMonitorTest {
   /** More bytes than the socket buffers of the operating system hold. */
   private static final int LARGE = 16 << 20;

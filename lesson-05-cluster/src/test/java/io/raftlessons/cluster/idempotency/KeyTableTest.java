@@ -83,6 +83,7 @@ class KeyTableTest {
 
   @Test
   @Tag("slow")
+  @Tag("release")
   void keyNeedsNoMoreHeapThanTheTableClaims() {
     int count = 200_000;
     KeyTable table = KeyTable.UNUSED.advance(0, DAY);

@@ -26,6 +26,7 @@ import org.slf4j.LoggerFactory;
  * {@code -Dfuzz.seed=N} the random seed.
  */
 @Tag("slow")
+@Tag("release")
 class HttpFuzzTest {
   private static final Logger log = LoggerFactory.getLogger("io.raftlessons.reach");
   private static final int CONNECTIONS = 16;

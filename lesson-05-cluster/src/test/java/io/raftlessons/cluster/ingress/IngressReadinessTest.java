@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
+@Tag("release")
 class IngressReadinessTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
 

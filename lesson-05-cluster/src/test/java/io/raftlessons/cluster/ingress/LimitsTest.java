@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests which requests the ingress refuses, and what it answers if the group does not respond. */
 @Tag("slow")
+@Tag("release")
 class LimitsTest {
   private static final String POST = "POST /Counter/k/add HTTP/1.1\r\nHost: x\r\n";
   private static final int MAX = 1 << 20;

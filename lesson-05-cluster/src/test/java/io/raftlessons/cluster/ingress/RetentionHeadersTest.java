@@ -88,6 +88,7 @@ class RetentionHeadersTest {
 
   @Test
   @Tag("slow")
+  @Tag("release")
   void answerNamesTheShorterRetentionWhileAMemberRunsVersion05() {
     ingress.rules = new KeyRules(IngressFixture.KEY_RETENTION, RuleLevel.V0_5);
     HttpResponse<String> answer = post("/Counter/a/add", "7d");

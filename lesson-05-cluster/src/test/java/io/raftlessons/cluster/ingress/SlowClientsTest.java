@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the ingress with more slow clients than it has threads. */
 @Tag("slow")
+@Tag("release")
 class SlowClientsTest {
   private static final int SLOW = 20;
 

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which requests the ingress ends because they take long, and which it does not. */
 @Tag("slow")
+@Tag("release")
 class SlowRequestsTest {
   private static final String POST = "POST /KeyValue/k/put HTTP/1.1\r\nHost: x\r\n";
   private static final Duration MINUTE = Duration.ofMinutes(1);

@@ -107,6 +107,7 @@ class SnapshotsTest {
 
   @Test
   @Timeout(value = 10, unit = TimeUnit.MINUTES)
+  @Tag("release")
   void clusterWorksWithoutItsBucketAndUploadsSnapshotsLater() throws Exception {
     AwsBasicCredentials user = AwsBasicCredentials.create("somebody", "a-secret-of-somebody");
     cluster.set("RAFT_WORKER__SNAPSHOTS__AWS_ENDPOINT_URL", "http://127.0.0.1:" + cluster.s3Port());

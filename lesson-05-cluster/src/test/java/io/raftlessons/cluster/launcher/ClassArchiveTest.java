@@ -104,6 +104,7 @@ class ClassArchiveTest {
 
   @Test
   @Tag("slow")
+  @Tag("release")
   void laterJvmUsesTheArchiveDespiteLeftoversOfKilledProcessesAndPrintsNoWarning()
       throws Exception {
     assertThat(run(open().jvmOptions())).isEqualToIgnoringNewLines("hello");
@@ -123,6 +124,7 @@ class ClassArchiveTest {
 
   @Test
   @Tag("slow")
+  @Tag("release")
   void jvmWithTheArchiveSurvivesAFlightRecording() throws Exception {
     run(open().jvmOptions());
     open().createIfRoom(ENOUGH_BYTES, messages::add);

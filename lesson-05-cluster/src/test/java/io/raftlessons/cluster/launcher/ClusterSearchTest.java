@@ -109,6 +109,7 @@ class ClusterSearchTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   @Tag("slow")
+  @Tag("release")
   void onlyOneOfThreeNodesCreatesTheCluster(boolean lastIsAhead, @TempDir Path data)
       throws Exception {
     Commands ports = new Commands(data);
@@ -153,6 +154,7 @@ class ClusterSearchTest {
   @ParameterizedTest
   @ValueSource(strings = {"node-1", "true"})
   @Tag("slow")
+  @Tag("release")
   void clusterIsCreatedOnlyWhenAllExpectedNodesRunWithoutData(String creator, @TempDir Path data)
       throws Exception {
     Commands ports = new Commands(data);

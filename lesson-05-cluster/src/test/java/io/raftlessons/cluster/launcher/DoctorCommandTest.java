@@ -170,6 +170,7 @@ class DoctorCommandTest {
 
   @Test
   @Tag("slow")
+  @Tag("release")
   void nodeThatMissesTheFirstRequestIsAskedAgain() {
     join(1, "7", 2, 1, 2, 3);
     join(3, "7", 2, 1, 2, 3);

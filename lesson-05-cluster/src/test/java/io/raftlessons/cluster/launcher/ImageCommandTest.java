@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the entry point of the container image in a directory that has the image's layout. */
 @Tag("slow")
+@Tag("release")
 class ImageCommandTest {
   /**
    * Stands in for {@code java}. In place of a node, it prints its process id and its arguments, and

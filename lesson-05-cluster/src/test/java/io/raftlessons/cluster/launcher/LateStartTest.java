@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
+@Tag("release")
 class LateStartTest {
   @Test
   void clusterThatIsNotReadyInTimeNamesTheStepOfEachNode(@TempDir Path data) throws IOException {

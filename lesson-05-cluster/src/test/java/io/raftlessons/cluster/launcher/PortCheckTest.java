@@ -28,6 +28,7 @@ class PortCheckTest {
   @ValueSource(booleans = {false, true})
   @EnabledOnOs(OS.LINUX)
   @Tag("slow")
+  @Tag("release")
   void portThatAClientHoldsIsAwaited(boolean toItself) throws IOException {
     Commands commands = new Commands(data);
     int port = commands.port(3, Settings.Listener.ADMIN);

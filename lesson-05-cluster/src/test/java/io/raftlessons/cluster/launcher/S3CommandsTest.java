@@ -40,6 +40,7 @@ import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 
 /** Tests the commands that work with snapshots in S3. Starts no node. */
 @Tag("slow")
+@Tag("release")
 class S3CommandsTest {
   private static final AwsBasicCredentials USER =
       AwsBasicCredentials.create("somebody", "a-secret-of-somebody");

@@ -116,6 +116,7 @@ class ThreeNodesTest {
 
   @Test
   @Tag("slow")
+  @Tag("release")
   void foregroundClusterAnswersAsInTheReadmeReportsAKilledNodeAndStopsOnASignal() throws Exception {
     Process launcher = foreground();
     await()
@@ -152,6 +153,7 @@ class ThreeNodesTest {
   /** With the smallest heap, nine values of 1 MiB fill the cluster. */
   @Test
   @Tag("slow")
+  @Tag("release")
   void nodesEndWithAKilledLauncherAndAFullClusterStillDeletesAfterItsRestart() throws Exception {
     cluster.set("RAFT_HEAP", "64m");
     cluster.up("--detach");
@@ -204,6 +206,7 @@ class ThreeNodesTest {
 
   @Test
   @Tag("slow")
+  @Tag("release")
   void nodeThatCannotStartStopsTheOthersAndIsReported() throws Exception {
     Files.createDirectories(data);
     Files.writeString(data.resolve("node-2"), "a file where a directory belongs");

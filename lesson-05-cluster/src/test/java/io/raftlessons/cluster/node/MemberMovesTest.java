@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Restarts all nodes at other ports, as the launcher does after a change of the settings. */
 @Tag("slow")
+@Tag("release")
 class MemberMovesTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

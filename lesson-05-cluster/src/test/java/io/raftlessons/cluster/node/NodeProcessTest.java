@@ -49,6 +49,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Tests how a single node starts from its data directory. Its peers are not running. */
 @Tag("slow")
+@Tag("release")
 class NodeProcessTest {
   private static final JsonMapper JSON = new JsonMapper();
 

@@ -18,6 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /** Tests a process with the node's log configuration whose output is a pipe that fills up. */
 @Tag("slow")
+@Tag("release")
 class OutputQueueTest {
   private static final int LINES = 20_000;
   private static final Pattern REPORT = Pattern.compile("WARN  OutputQueue dropped (\\d+) lines");

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
+@Tag("release")
 class StopWatchdogTest {
   /** A process with the node's output, in which one resource never closes. */
   static final class Hanging {

@@ -147,6 +147,7 @@ class OperatorClientTest {
 
   @Test
   @Tag("slow")
+  @Tag("release")
   void signsOfLifeContinueAfterATimeWithoutAConnection() throws InterruptedException {
     CountDownLatch due = new CountDownLatch(2);
     CompletableFuture<Void> download =

@@ -27,6 +27,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Tests the routes of the page. {@code ClusterPageBrowserTest} tests the page itself. */
 @Tag("slow")
+@Tag("release")
 class ClusterPageTest {
   private static final JsonMapper JSON = new JsonMapper();
   @AutoClose private PageNodes nodes;

@@ -41,6 +41,7 @@ import org.junit.jupiter.api.Test;
 
 /** Lets n3 return to a simulated cluster that has written records without it. */
 @Tag("slow")
+@Tag("release")
 class SlowSnapshotTest {
   private static final long SECOND = 1_000_000_000;
   private static final List<String> NODES = List.of("n1", "n2", "n3");

@@ -140,6 +140,7 @@ class EmbeddedS3Test {
   /** If comparison and replacement were two separate steps, increments would be lost. */
   @Test
   @Tag("slow")
+  @Tag("release")
   void concurrentConditionalWritesLoseNoIncrement() throws Exception {
     int each = 25;
     objects.putIfAbsent("counter", text("0"));

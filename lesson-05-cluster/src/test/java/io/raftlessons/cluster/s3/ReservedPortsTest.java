@@ -97,6 +97,7 @@ class ReservedPortsTest {
 
   @Test
   @Tag("slow")
+  @Tag("release")
   void requestToS3ReservesTheNodesPorts() throws IOException {
     try (S3Client client = S3Config.of(config).connect()) {
       client.headBucket(request -> request.bucket("bucket"));

@@ -133,6 +133,7 @@ class S3ObjectStoreTest {
 
   @Test
   @Tag("slow")
+  @Tag("release")
   void temporaryErrorsAreRetriedAndOthersAreNot() {
     int[] status = new int[1];
     serve(request -> answer(request, status[0], ""));
@@ -186,6 +187,7 @@ class S3ObjectStoreTest {
   @Test
   @Timeout(60)
   @Tag("slow")
+  @Tag("release")
   void requestToAHangingServerEndsAfterItsAttempts() throws IOException {
     try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         S3ObjectStore waiting = at(silent.getLocalPort(), Duration.ofMillis(100))) {

@@ -53,6 +53,7 @@ import org.slf4j.LoggerFactory;
 /** Tests which servers a {@link GrpcTransport} with TLS accepts, and what both ends log. */
 @Timeout(120)
 @Tag("slow")
+@Tag("release")
 class NodeConnectionsTest {
   private static final Duration SOON = Duration.ofSeconds(20);
   private static final String CLUSTER = "test-cluster";

@@ -91,6 +91,7 @@ class LaterLessonsTest {
 
   @ParameterizedTest
   @Tag("slow")
+  @Tag("release")
   @CsvSource({"7, Ingress, 13-ingress", "8, Archive, 14-archive"})
   void stageWithoutRaftStartsEmptyAndHasItsOwnScore(String stage, String kind, String chapter)
       throws IOException {
@@ -113,6 +114,7 @@ class LaterLessonsTest {
 
   @Test
   @Tag("slow")
+  @Tag("release")
   void brokenClassOfOneChapterDoesNotHideTheScoreOfAnother() throws IOException {
     Files.writeString(file(5, "MyIngress.java"), "package io.raftlessons.emptypage.lesson5; clas");
     Files.writeString(file(5, "MyArchive.java"), solution(5, "Archive"));
@@ -162,6 +164,7 @@ class LaterLessonsTest {
 
   @Test
   @Tag("slow")
+  @Tag("release")
   void helperOfAnIngressGetsTheAdviceForAnIngress() throws IOException {
     writeStarter(RaftLesson.INGRESS, "new Dice();", "");
     Files.writeString(
@@ -174,6 +177,7 @@ class LaterLessonsTest {
 
   @Test
   @Tag("slow")
+  @Tag("release")
   void storeThatReadsTheClockGetsTheAdviceForAStore() throws IOException {
     lab(5, "start", "--reference");
     Path store = file(5, "MyStore.java");
@@ -184,6 +188,7 @@ class LaterLessonsTest {
 
   @Test
   @Tag("slow")
+  @Tag("release")
   void commandsWithoutAStageSpeakOfTheChaptersThatAreBegun() throws IOException {
     writeStarter(RaftLesson.INGRESS, "", "");
     assertThat(lab(5, "harm")).contains("stage 7 already ends in the harm");
@@ -209,6 +214,7 @@ class LaterLessonsTest {
 
   @Test
   @Tag("slow")
+  @Tag("release")
   void copyOfTheStudentsFilesCompilesWithTheirHelpers() throws IOException {
     Files.writeString(
         file(2, "MyRaft.java"),
@@ -228,6 +234,7 @@ class LaterLessonsTest {
 
   @ParameterizedTest
   @Tag("slow")
+  @Tag("release")
   @CsvSource({
     "3, 'implements MemberServer', 'removeServer(int server)'",
     "4, 'implements SnapshotServer', 'Snapshot snapshot, SnapshotOutside outside)'",
@@ -241,6 +248,7 @@ class LaterLessonsTest {
 
   @Test
   @Tag("slow")
+  @Tag("release")
   void storeWithoutItsConstructorIsNamed() throws IOException {
     lab(5, "start", "--reference");
     Files.writeString(file(5, "MyStore.java"), "package io.raftlessons.emptypage.lesson5;");
@@ -249,6 +257,7 @@ class LaterLessonsTest {
 
   @Test
   @Tag("slow")
+  @Tag("release")
   void earlierStageIsGradedWithTheCopyOfThisLesson() throws IOException {
     Files.writeString(file(5, "MyRaft.java"), solution(5, "Raft"));
     Files.writeString(file(5, "MyStore.java"), solution(5, "Store"));
@@ -258,6 +267,7 @@ class LaterLessonsTest {
   @ParameterizedTest
   @CsvSource({"PlainRaft", "PlainStore"})
   @Tag("slow")
+  @Tag("release")
   void classThatUsesOurSolutionOfALaterLessonIsRefused(String ours) throws IOException {
     // Our classes of lesson 5 are not on the class path of this test.
     Files.writeString(
@@ -269,6 +279,7 @@ class LaterLessonsTest {
 
   @Test
   @Tag("slow")
+  @Tag("release")
   void electionBugInStage5GetsTheHintOfStage1AndNamesTheCopiesThatHaveIt() throws IOException {
     String oneVote = "votedFor == NOBODY || votedFor == from";
     Files.writeString(file(2, "MyRaft.java"), solution(2, "Raft"));
@@ -283,6 +294,7 @@ class LaterLessonsTest {
 
   @Test
   @Tag("slow")
+  @Tag("release")
   void diffShowsOnlyTheChangesAndTheWholeStore() {
     assertThat(lab(4, "diff"))
         .startsWith("--- PlainRaft.java of lesson 3")

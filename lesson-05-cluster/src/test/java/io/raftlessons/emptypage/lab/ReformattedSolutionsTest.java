@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Derives our steps from solutions that a student's editor has reformatted. */
 @Tag("slow")
+@Tag("release")
 class ReformattedSolutionsTest {
   @TempDir Path directory;
 

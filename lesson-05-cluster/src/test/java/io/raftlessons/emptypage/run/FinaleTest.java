@@ -93,6 +93,7 @@ class FinaleTest {
 
   /** At the end only the restarted and the added server can form a majority. */
   @Test
+  @Tag("release")
   void restartedAndAddedServersCatchUpFromSnapshotsAndCommit() throws Exception {
     assertThat(run(4, "kill s0", "fill 110", "start", "add", "remove s1", "kill s2", "get key7"))
         .contains("s0 has caught up from a snapshot", "s3 has caught up from a snapshot")
@@ -105,6 +106,7 @@ class FinaleTest {
   }
 
   @Test
+  @Tag("release")
   void writesSurviveChaosAndTheLossOfAllDirectories() throws Exception {
     assertThat(
             run(5, "put color blue", "bench 8", "chaos 1", "append color ish", "wipe", "get color"))

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
  * bug that it does not try.
  */
 @Tag("slow")
+@Tag("release")
 class MatrixTest {
   private static final String QUORUM = "core.ElectorateTest#aQuorumIsMoreThanHalf";
   private static final String NOBODY = "core.ElectorateTest#electorateWithoutVotersIsRefused";

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
  * do not end.
  */
 @Tag("slow")
+@Tag("release")
 class ZooTest {
   private static final String QUORUM = "core.ElectorateTest#aQuorumIsMoreThanHalf";
   private static final String STRANGERS =

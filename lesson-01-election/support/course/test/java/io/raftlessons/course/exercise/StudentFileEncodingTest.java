@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests a student's file in the encodings and with the line ends that editors save. */
 @Tag("slow")
+@Tag("release")
 class StudentFileEncodingTest {
   private static final String COMMENT = "// J\u00FCrgen\u2019s solution\n";
 

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the report that a student sees after a mistake. */
 @Tag("slow")
+@Tag("release")
 class GradeLessonTest {
   private static final Lesson LESSON = Lesson.current();
 

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("slow")
+@Tag("release")
 class GraderWarningsTest {
   /** Returns the warnings about a method whose statement is in line 2. */
   private static List<String> warnings(String statement, int release) throws IOException {

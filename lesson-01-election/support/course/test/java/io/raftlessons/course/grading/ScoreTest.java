@@ -415,6 +415,7 @@ class ScoreTest {
 
   @Test
   @Tag("slow")
+  @Tag("release")
   void assertionWithoutADescriptionShowsWhatItChecked() {
     int votes = 3;
     Throwable bare = catchThrowable(() -> assertThat(Math.max(votes, 4)).isEqualTo(5));

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * not allowed.
  */
 @Tag("slow")
+@Tag("release")
 class HuntTest {
   @TempDir Path exercises;
 

@@ -43,6 +43,7 @@ class BugReportTest {
   }
 
   @Tag("slow")
+  @Tag("release")
   @Test
   void commandPrintsOneFailureAndNamesTheOptionsForTheRest() throws Exception {
     ByteArrayOutputStream out = new ByteArrayOutputStream();

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the repository, the Maven wrapper has no run bit.
  */
 @Tag("slow")
+@Tag("release")
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "the script needs a POSIX shell")
 class LabScriptTest {
   private static final String COURSE = "lesson-01-election/support/course/";

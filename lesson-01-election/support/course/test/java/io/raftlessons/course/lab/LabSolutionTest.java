@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the command {@code ./lab solution}. */
 @Tag("slow")
+@Tag("release")
 class LabSolutionTest {
   @TempDir Path directory;
 

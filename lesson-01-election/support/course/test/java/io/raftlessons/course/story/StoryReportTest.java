@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the story that a student reads after a failed test. */
 @Tag("slow")
+@Tag("release")
 class StoryReportTest {
   private static final Lesson LESSON = Lesson.current();
   private static final String QUORUM = "electorate.isQuorum(votes::contains)";

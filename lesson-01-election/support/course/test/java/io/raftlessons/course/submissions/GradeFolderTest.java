@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Grades folders whose submissions contain no code that can run, so that the tests are quick. */
 @Tag("slow")
+@Tag("release")
 class GradeFolderTest {
   private static final String ZERO = ",0,0,0,0,0,0,";
 

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Damages the grader, and checks that a correct submission gets no score instead of 0 points. */
 @Tag("slow")
+@Tag("release")
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "a shell script damages the grader's JVM")
 class GraderFailureTest {
   private static final Duration LONG = Duration.ofMinutes(5);

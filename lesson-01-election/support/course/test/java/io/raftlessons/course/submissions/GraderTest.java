@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * that try to cheat.
  */
 @Tag("zoo")
+@Tag("release")
 @DisabledIfSystemProperty(
     named = "zoo.bug",
     matches = ".+",

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Grades submissions for Gradescope in which one part does not end, or makes the grader fail. */
 @Tag("slow")
+@Tag("release")
 class GradescopeRunTest {
   /** The only graded test that runs, to save time. It calls {@code upToDate}. */
   private static final String TEST = "election.VotingTest#onlyACandidateWithAnUpToDateLogGetsAVote";

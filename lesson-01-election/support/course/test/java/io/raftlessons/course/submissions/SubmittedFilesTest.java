@@ -161,6 +161,7 @@ class SubmittedFilesTest {
 
   @Test
   @Tag("slow")
+  @Tag("release")
   void largeZipInsideAZipIsOpened() throws IOException {
     ByteArrayOutputStream inner = new ByteArrayOutputStream();
     try (ZipOutputStream zip = new ZipOutputStream(inner)) {

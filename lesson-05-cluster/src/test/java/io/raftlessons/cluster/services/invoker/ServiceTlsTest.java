@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the client for services against a local HTTPS server, with a trust store of the user. */
 @Tag("slow")
+@Tag("release")
 class ServiceTlsTest {
   private static final String HOST = "127.0.0.1";
   private static final String PASSWORD = "password";

@@ -212,6 +212,7 @@ class CallMonitorTest {
 
   @Test
   @Tag("slow")
+  @Tag("release")
   void tenThousandFailuresLogSixLinesAndHideNoOtherHandler() {
     for (int call = 0; call < 10_000; call++) {
       fail(replica.call("Greeter/greet"), 1);

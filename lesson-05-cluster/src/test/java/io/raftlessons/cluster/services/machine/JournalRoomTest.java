@@ -139,6 +139,7 @@ class JournalRoomTest {
   }
 
   @Tag("slow")
+  @Tag("release")
   @ParameterizedTest
   @CsvSource({"1, 80, 1", "60, 15, 1", "1, 2, 120", "1, 3, 15"})
   void nestedCallsThatFitFinish(int roots, int depth, int width) {
@@ -192,6 +193,7 @@ class JournalRoomTest {
 
   @Test
   @Tag("slow")
+  @Tag("release")
   void manyStacksWithShortInputsEndOrFailWithTheLimit() {
     cluster.room.setRetention(Integer.MAX_VALUE);
     String bystander = cluster.call("Counter/one/get", "");
