@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -363,8 +364,13 @@ public final class RaftCommand implements LessonCommand {
       grading.printScore();
       return Optional.of(grading);
     }
+    // On a newer JDK, the warnings need another run of the compiler, which must not delay the
+    // answer.
+    CompletableFuture<List<String>> warnings =
+        CompletableFuture.supplyAsync(() -> RaftFiles.warnings(part));
     long start = System.nanoTime();
     grading.grade(solution);
+    warnings.join().forEach(out::println);
     GraderWarnings.ofTime(Duration.ofNanos(System.nanoTime() - start)).forEach(out::println);
     // Without its steps, an unfinished stage would be recorded as a failed one.
     if (view == View.STEPS) {
@@ -407,7 +413,6 @@ public final class RaftCommand implements LessonCommand {
     classes.values().forEach(RaftCommand::refuseOurSolution);
     UnrepeatableCalls.in(part, classes.values()).forEach(out::println);
     ElectionStep.countingFile(part).forEach(out::println);
-    RaftFiles.warnings(part).forEach(out::println);
     return classes;
   }
 

@@ -89,11 +89,15 @@ public final class RaftFiles {
   }
 
   /** Returns what would cost points in the instructor's grader. The files must compile. */
-  static List<String> warnings(RaftLesson lesson) throws IOException {
-    List<SourceFile> sources = used(lesson, mainFile(lesson));
-    List<String> warnings = new ArrayList<>(rule(lesson).packageWarnings(sources.get(0)));
-    warnings.addAll(GraderWarnings.ofSources(sources));
-    return warnings;
+  static List<String> warnings(RaftLesson lesson) {
+    try {
+      List<SourceFile> sources = used(lesson, mainFile(lesson));
+      List<String> warnings = new ArrayList<>(rule(lesson).packageWarnings(sources.get(0)));
+      warnings.addAll(GraderWarnings.ofSources(sources));
+      return warnings;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Returns whether the main class has a file. */
