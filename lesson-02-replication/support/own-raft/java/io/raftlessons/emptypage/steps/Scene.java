@@ -34,9 +34,6 @@ public final class Scene {
 
   private int calls;
 
-  /** The number of lines that the moves had at the first skipped call; 0 before that call. */
-  private int linesBeforeSkipping;
-
   Scene(Implementation implementation, Supplier<List<String>> prints) {
     this(implementation, prints, Integer.MAX_VALUE);
   }
@@ -58,9 +55,6 @@ public final class Scene {
 
   private void call(Runnable call) {
     calls++;
-    if (calls == firstSkippedCall) {
-      linesBeforeSkipping = moves.lines().size();
-    }
     if (!isSkipping()) {
       call.run();
     }
@@ -117,11 +111,5 @@ public final class Scene {
 
   Moves moves() {
     return moves;
-  }
-
-  /** Returns the lines of the moves that follow the first skipped call. */
-  List<String> skippedMoves() {
-    List<String> lines = moves.lines();
-    return isSkipping() ? lines.subList(linesBeforeSkipping, lines.size()) : List.of();
   }
 }

@@ -75,7 +75,10 @@ public record StepCheck(ChapterStep step, List<Script> scripts) {
           Scene rest = scene.withoutLastCall();
           String ofStep = "The check runs to its end, and sees that " + step.title() + ".";
           expected = nextExpectation(script, rest).orElse(ofStep);
-          rest.skippedMoves().forEach(move -> moves.add("(not reached) " + move));
+          List<String> allMoves = rest.moves().lines();
+          for (int i = moves.size(); i < allMoves.size(); i++) {
+            moves.add(notReached(allMoves.get(i)));
+          }
         }
         return failure(moves, expected, String.valueOf(broken.getMessage()), printed);
       }
@@ -92,6 +95,11 @@ public record StepCheck(ChapterStep step, List<Script> scripts) {
     } catch (BrokenRule broken) {
       return Optional.of(broken.rule().sentence());
     }
+  }
+
+  /** Cuts off a second sentence or a quoted text, which tell what the skipped class has done. */
+  private static String notReached(String move) {
+    return "(not reached) " + move.replaceFirst("(\\. |: \").*", ".");
   }
 
   private StepResult failure(

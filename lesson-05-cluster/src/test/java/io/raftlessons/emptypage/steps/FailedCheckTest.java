@@ -75,7 +75,15 @@ class FailedCheckTest {
 
     assertThat(details(Goal.STORE, 1, raft))
         .contains("Expected: The store answers \"a\"")
+        .containsOnlyOnce("s0 serves")
         .containsPattern("The applied command is \".*PUT.*k.*a\"");
+  }
+
+  @Test
+  void moveThatIsNotReachedTellsNoReaction() {
+    Implementation raft = withStore("restore", (ours, arguments) -> Integer.parseInt("keys"));
+
+    assertThat(details(Goal.STORE, 2, raft)).contains("(not reached) s0 serves c901 #1 GET k.\n");
   }
 
   @Test
