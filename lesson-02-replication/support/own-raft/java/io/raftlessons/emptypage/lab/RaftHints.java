@@ -1,6 +1,7 @@
 package io.raftlessons.emptypage.lab;
 
 import io.raftlessons.course.Lesson;
+import io.raftlessons.course.StudentImplementation;
 import io.raftlessons.course.UsageException;
 import io.raftlessons.course.exercise.CompilerErrors;
 import io.raftlessons.course.exercise.Hints;
@@ -84,7 +85,8 @@ record RaftHints(RaftLesson lesson, Hints hints) {
     List<ChapterStep> steps = OurSteps.of(goal);
     Optional<StageResults.Result> last =
         new StageResults(RaftFiles.module(lesson)).last(goal.number());
-    if (last.isEmpty()) {
+    // The saved results are those of the files in the clone.
+    if (last.isEmpty() || !StudentImplementation.isInClone()) {
       return new Position(false, steps.stream().findFirst());
     }
     String name = last.get().nextStep();
