@@ -77,7 +77,7 @@ final class DependentFiles {
     return leaving;
   }
 
-  /** Includes a file that is named like one of our nested types, which lab takes for a helper. */
+  /** Includes a file that is named like a type in our class, which lab takes for a helper. */
   private Set<Path> helpers() throws IOException {
     List<SourceFile> classes = new ArrayList<>();
     ours.forEach((file, text) -> classes.add(new SourceFile(file.toString(), text)));

@@ -154,7 +154,7 @@ class SkipCommandTest {
   void helpersAndFilesThatWouldNotCompileLeaveButThoseOfOtherClassesStay() throws Exception {
     writeInLesson5("MyRaft", "Log log; Text text; int term;");
     writeInLesson5("Log", "int term(MyRaft raft) { return raft.term; }");
-    writeInLesson5("Role", "int broken");
+    writeInLesson5("Entry", "int broken");
     writeInLesson5("LogTest", "Log log;");
     writeInLesson5("TermTest", "int term(MyRaft raft) { return raft.term; }");
     writeInLesson5("MyRaftTest", "MyRaft raft;");
@@ -168,10 +168,10 @@ class SkipCommandTest {
             "MyIngress.java", "MyRaft.java", "MyRaftTest.java", "MyStore.java", "Text.java");
     assertThat(namesIn("earlier-work/1-before-12.1/" + PACKAGE + "lesson5"))
         .containsExactly(
+            "Entry.java.txt",
             "Log.java.txt",
             "LogTest.java.txt",
             "MyRaft.java.txt",
-            "Role.java.txt",
             "TermTest.java.txt");
     assertThat(RaftFiles.compile(RaftLesson.STORE)).isNotEmpty();
   }
