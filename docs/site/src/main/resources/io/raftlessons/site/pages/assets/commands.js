@@ -37,7 +37,7 @@ function offerFor(command, bench) {
   if (!bench) return undefined;
   if (first === 'play') return bench.hasServers ? offerToPlay(words.slice(1), bench) : undefined;
   if (bench.program === 'raft') {
-    if (words[2]?.includes('.')) return offerForStep(words, bench);
+    if (/^\d+\.\d+$/.test(words[2])) return offerForStep(words, bench);
     if (first === 'hint' && second === 'raft') return {label: 'Show a hint', action: () => bench.hint(words[2])};
     if (first === 'watch' && second === 'raft') return {label: 'Check your steps', action: () => bench.run(words[2] ?? '')};
     if (first !== 'raft' || second === 'run' || second === 'skip') return undefined;
