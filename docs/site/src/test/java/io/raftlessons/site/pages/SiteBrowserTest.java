@@ -218,7 +218,7 @@ class SiteBrowserTest extends SiteInChromium {
     assertThat(page.locator("#editor textarea")).isFocused();
     click("Hints");
     click("Show the first hint");
-    assertThat(page.locator("#panel-hints")).containsText("Chapter 2, step 1");
+    assertThat(page.locator("#hint-subject :checked")).containsText("Chapter 2, step 1");
 
     String pattern = "message) { switch (message) { case RequestVote request -> {} } }";
     write(replaced(starter, "message) {}", pattern));
@@ -397,7 +397,8 @@ class SiteBrowserTest extends SiteInChromium {
     click("Show the story");
     assertThat(page.locator(".story")).containsText("Broken rule");
     page.click("#panel-result button:text-is('Show a hint')");
-    assertThat(page.locator("#panel-hints").textContent()).startsWith("Hint 1 of 3");
+    assertThat(page.locator("#hint-subject")).hasValue("6");
+    assertThat(page.locator("#panel-hints h2")).hasText("Hint 1 of 3");
 
     write(replaced(store, "sessions.remove(client)", "sessions.clear()"));
     click("Run Stage 6");
