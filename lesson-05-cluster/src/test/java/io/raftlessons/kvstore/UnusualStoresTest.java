@@ -55,6 +55,22 @@ class UnusualStoresTest {
   }
 
   @Test
+  void storeWhoseAssertionFailsAtAGapStartsAndServes() throws Exception {
+    newStore =
+        outside ->
+            new KeepingStore(outside) {
+              @Override
+              public void request(Request request) {
+                if (request.number() > 2) {
+                  throw new AssertionError("a number is missing before " + request);
+                }
+                super.request(request);
+              }
+            };
+    assertThat(start().append(0, "a", "").text()).isEqualTo("a");
+  }
+
+  @Test
   void keysCountUntilTheStoreLearnsToForgetThem() throws Exception {
     OneThreadCluster cluster = start();
     cluster.append(0, "a", "order-17");

@@ -25,15 +25,35 @@ public final class ExerciseFiles {
    * @throws UsageException if there are two versions of a file
    */
   public static List<SourceFile> in(Lesson lesson) throws IOException {
+    try {
+      return among(read(lesson), lesson, new FileChoice());
+    } catch (RefusedFilesException twoVersions) {
+      throw new UsageException(String.valueOf(twoVersions.getMessage()));
+    }
+  }
+
+  private static List<SourceFile> read(Lesson lesson) throws IOException {
     List<SourceFile> all = new ArrayList<>();
     for (Path file : StudentImplementation.files(lesson)) {
       all.add(new SourceFile(file.toString(), TextFile.readString(file)));
     }
-    try {
-      return among(all, lesson, new FileChoice());
-    } catch (RefusedFilesException twoVersions) {
-      throw new UsageException(String.valueOf(twoVersions.getMessage()));
+    return all;
+  }
+
+  /** Returns the simple names of the helpers in the student's source root that a test uses. */
+  public static List<String> helpersOfTest(SourceFile test, Lesson lesson) throws IOException {
+    TypeNames names = TypeNames.in(test);
+    List<String> helpers = new ArrayList<>();
+    for (SourceFile file : read(lesson)) {
+      for (String type : file.topLevelTypes()) {
+        if (names.usesFullName(file.packageName() + "." + type)
+            || (names.seesPackageOf(file) && names.usesSimpleName(type))) {
+          helpers.add(type);
+        }
+      }
     }
+    helpers.removeAll(StudentPart.of(lesson).stream().map(StudentPart::name).toList());
+    return helpers.stream().distinct().sorted().toList();
   }
 
   /**
@@ -66,9 +86,16 @@ public final class ExerciseFiles {
     return new HelperSearch(distinct, all, file -> false, choice).files(Set.of());
   }
 
-  /** Returns the files with the name of a class, or else the files My...java that declare it. */
+  /**
+   * Returns the files with the name of a class, or else the files My...java that declare it. A file
+   * of the own Raft or of an ungraded class is never an exercise.
+   */
   public static List<SourceFile> versionsOf(StudentPart part, List<SourceFile> all) {
-    List<SourceFile> mine = all.stream().filter(file -> file.name().startsWith("My")).toList();
+    List<SourceFile> mine =
+        all.stream()
+            .filter(file -> file.name().startsWith("My"))
+            .filter(file -> !OwnRaftFiles.isOfAnyLesson(file) && !OwnClass.isUngraded(file))
+            .toList();
     List<SourceFile> named =
         mine.stream().filter(file -> file.name().equals(part.name() + ".java")).toList();
     return named.isEmpty()

@@ -13,6 +13,9 @@ public final class FileChoice {
   private static final Pattern ROOT_OF_LESSON =
       Pattern.compile("lesson-0\\d-[a-z]+/" + SourceFile.EXERCISE_ROOT);
 
+  private static final Pattern HIDDEN = Pattern.compile("(^|/)\\.[^./]");
+  private static final String END_OF_ZIP = "(?i)\\.zip/";
+
   private final List<String> notes = new ArrayList<>();
 
   /** Returns a sentence for each choice between different texts. */
@@ -33,14 +36,17 @@ public final class FileChoice {
    */
   SourceFile among(List<SourceFile> versions, List<Predicate<SourceFile>> preferences)
       throws RefusedFilesException {
-    List<SourceFile> left = versions;
+    List<SourceFile> left = prefer(versions, file -> !HIDDEN.matcher(file.directory()).find());
     for (Predicate<SourceFile> preference : preferences) {
       left = prefer(left, preference);
     }
-    left = withFewest(left, file -> count("(?i)\\.zip/", file.directory()));
-    left = withFewest(left, file -> count("/", file.directory()));
+    if (left.stream().allMatch(SourceFile::isInExerciseRoot)) {
+      left = withFewest(left, FileChoice::zipsAround); // ./lab reads no zip file inside a clone
+    }
+    left = withFewest(left, FileChoice::foldersInInnermostZip);
     left = prefer(left, file -> ROOT_OF_LESSON.matcher(file.directory()).find());
     left = prefer(left, SourceFile::hasPlainName);
+    left = withFewest(left, FileChoice::zipsAround);
     SourceFile chosen = left.get(0);
     List<String> equallyGood = pathsOfOtherTexts(chosen, left);
     if (!equallyGood.isEmpty()) {
@@ -73,6 +79,14 @@ public final class FileChoice {
       List<SourceFile> files, ToIntFunction<SourceFile> count) {
     int fewest = files.stream().mapToInt(count).min().orElse(0);
     return prefer(files, file -> count.applyAsInt(file) == fewest);
+  }
+
+  private static int zipsAround(SourceFile file) {
+    return count(END_OF_ZIP, file.directory());
+  }
+
+  private static int foldersInInnermostZip(SourceFile file) {
+    return count("/", file.directory().replaceFirst(".*" + END_OF_ZIP, ""));
   }
 
   private static int count(String regex, String text) {

@@ -52,11 +52,12 @@ final class HelperSearch {
 
   private boolean mayBeHelper(SourceFile file) {
     // A clone has the course's classes in its other source roots, such as src/test/java.
+    boolean looksLikeStudents = needsNoImport.test(file) || file.name().startsWith("My");
     boolean isInStudentsRoot =
         file.sourceRoot().isEmpty()
             || file.isInExerciseRoot()
             || isInRootOfMain(file)
-            || (file.sourceRoot().endsWith("src/main/java/") && needsNoImport.test(file));
+            || (file.sourceRoot().endsWith("src/main/java/") && looksLikeStudents);
     return isInStudentsRoot
         && !file.name().endsWith("Test.java")
         && mains.stream().noneMatch(main -> main.name().equals(file.name()));

@@ -33,7 +33,7 @@ public record SourceFile(String path, String text) {
   /** Matches a package whose name every file system accepts as a path. */
   private static final Pattern USUAL_PACKAGE = Pattern.compile("\\w{1,50}(\\.\\w{1,50}){0,9}");
 
-  private static final Set<String> TYPE_KEYWORDS = Set.of("class", "interface", "enum", "record");
+  static final Set<String> TYPE_KEYWORDS = Set.of("class", "interface", "enum", "record");
 
   /** Returns the name of a Java file without any additions; empty for other files. */
   public static Optional<String> nameOf(String path) {

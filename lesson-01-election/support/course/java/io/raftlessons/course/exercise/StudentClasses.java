@@ -101,7 +101,7 @@ public final class StudentClasses {
   }
 
   /** Gives the grader's {@code MutantLoader} a class for whose package there is no lookup. */
-  private static void addHelper(String name, byte[] classFile, ClassLoader loader) {
+  static void addHelper(String name, byte[] classFile, ClassLoader loader) {
     try {
       // That loader has defined its own copy of the class MutantLoader, so a cast would fail.
       loader
@@ -111,6 +111,9 @@ public final class StudentClasses {
     } catch (InvocationTargetException e) {
       throw new IllegalStateException(e.getCause());
     } catch (ReflectiveOperationException otherLoader) {
+      if (defined(name, loader).isPresent()) {
+        return; // Maven or an editor has compiled the helper.
+      }
       throw new IllegalStateException(
           "only ./lab can run " + name + ". Move it into the package of the class that uses it",
           otherLoader);

@@ -51,15 +51,21 @@ public final class GraderWarnings {
     return first;
   }
 
-  /** Works like {@link #ofSources} for those of some files that exist. */
-  public static List<String> ofFiles(Path... files) throws IOException {
-    List<SourceFile> sources = new ArrayList<>();
-    for (Path file : files) {
-      if (Files.exists(file)) {
-        sources.add(new SourceFile(file.toString(), TextFile.readString(file)));
-      }
+  /** Returns the warnings about a test of the bug hunt, which the grader compiles alone. */
+  public static List<String> ofTest(Path file, Lesson lesson) throws IOException {
+    SourceFile test = new SourceFile(file.toString(), TextFile.readString(file));
+    List<String> warnings = new ArrayList<>();
+    for (String helper : ExerciseFiles.helpersOfTest(test, lesson)) {
+      warnings.add(
+          String.format(
+              Locale.ROOT,
+              "warning: %s:%d uses %s, but the grader compiles each test alone. Move that class into the test's class.",
+              test.name(),
+              lineThatNames(helper, test.name(), List.of(test)),
+              helper));
     }
-    return ofSources(sources);
+    warnings.addAll(ofSources(List.of(test)));
+    return warnings;
   }
 
   /** Returns a warning if a run took so long that a slower machine would reach the limit. */

@@ -63,7 +63,7 @@ record BugCommands(Lesson lesson, PrintStream out) {
       for (Path test : tests) {
         String type = "." + String.valueOf(test.getFileName()).replace(".java", "#");
         if (result.counted().stream().anyMatch(method -> method.contains(type))) {
-          GraderWarnings.ofFiles(test).forEach(out::println);
+          GraderWarnings.ofTest(test, lesson).forEach(out::println);
         }
       }
     }

@@ -2,7 +2,6 @@ package io.raftlessons.course.lab;
 
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.exercise.OwnClass;
-import io.raftlessons.course.grading.GraderWarnings;
 import io.raftlessons.course.steps.ChapterStep;
 import io.raftlessons.course.steps.InStep;
 import io.raftlessons.course.steps.StepList;
@@ -64,7 +63,6 @@ public final class OwnClassReport {
       out.accept("The printed output is in " + log);
     }
     if (passed) {
-      GraderWarnings.ofFiles(own.file(), own.testFile()).forEach(out);
       out.accept("All tests pass.");
       out.accept(StepList.success(own.chapter()));
     } else if (!hasAllSteps) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.StudentImplementation;
+import io.raftlessons.course.grading.GraderWarnings;
 import io.raftlessons.course.submissions.Submission;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -119,15 +120,20 @@ class SameFilesTest {
   }
 
   @Test
-  void copiedPackageLineAndHelperInASubpackageAreCarriedIntoLesson3() throws IOException {
+  void copiedPackageLineAndHelpersWithOneNameAreCarriedIntoLesson3() throws IOException {
     write(
         "MyRaft.java",
-        "package io.raftlessons.emptypage.lesson1;\nclass MyRaft { io.raftlessons.emptypage.util.Log log; }");
-    write("util/Log.java", "package io.raftlessons.emptypage.util; public class Log {}");
+        "package io.raftlessons.emptypage.lesson1;\nclass MyRaft { io.raftlessons.emptypage.util.Log log; other.Log second; }");
+    Path second = write("other/Log.java", "package other; public class Log {}");
+    Path first =
+        write("util/Log.java", "package io.raftlessons.emptypage.util; public class Log {}");
     System.setProperty("raft.exercises", sources.toString());
     try {
       assertThat(WrittenClasses.compile(RaftLesson.FIGURE_2)).containsKey(SolutionRules.MY_RAFT);
       new LessonStep(RaftLesson.MEMBERS).startFromMine();
+      // In a clone, lesson 3 has its own source root and cannot see the originals.
+      Files.delete(first);
+      Files.delete(second);
       assertThat(RaftFiles.compile(RaftLesson.MEMBERS))
           .containsKey(SolutionRules.mainClass(RaftLesson.MEMBERS));
     } finally {
@@ -149,6 +155,32 @@ class SameFilesTest {
     write("MyNotes.java", PACKAGE + "broken");
     write("RaftServer.java", PACKAGE + "interface RaftServer {}");
     assertBothCompile("MyRaft", "Timeouts");
+  }
+
+  @Test
+  void failedSearchForWarningsIsAWarning() {
+    assertThat(
+            StudentImplementation.whileTesting(
+                sources, () -> RaftFiles.findWarnings(RaftLesson.FIGURE_2).join()))
+        .singleElement()
+        .asString()
+        .startsWith("warning: cannot check");
+  }
+
+  @Test
+  void labWarnsOfAHelperInATestOfTheHunt() throws IOException {
+    String header = "package io.raftlessons.replication;\n";
+    write("../replication/Fixtures.java", header + "class Fixtures {}");
+    Path test = write("../replication/MyLogTest.java", header + "class MyLogTest { Fixtures f; }");
+    System.setProperty("raft.exercises", sources.toString());
+    try {
+      assertThat(GraderWarnings.ofTest(test, Lesson.current()))
+          .singleElement()
+          .asString()
+          .startsWith("warning: MyLogTest.java:2 uses Fixtures");
+    } finally {
+      System.clearProperty("raft.exercises");
+    }
   }
 
   @Test

@@ -112,6 +112,7 @@ public record LessonStep(RaftLesson lesson) {
       Path path = directory.resolve(file.getKey());
       boolean exists = Files.exists(path, LinkOption.NOFOLLOW_LINKS);
       if (!exists) {
+        Files.createDirectories(path.resolveSibling(""));
         Files.writeString(path, file.getValue(), CREATE_NEW);
       }
       lines.add((exists ? "  kept     " : "  created  ") + RaftFiles.shown(path));

@@ -366,8 +366,7 @@ public final class RaftCommand implements LessonCommand {
     }
     // On a newer JDK, the warnings need another run of the compiler, which must not delay the
     // answer.
-    CompletableFuture<List<String>> warnings =
-        CompletableFuture.supplyAsync(() -> RaftFiles.warnings(part));
+    CompletableFuture<List<String>> warnings = RaftFiles.findWarnings(part);
     long start = System.nanoTime();
     grading.grade(solution);
     warnings.join().forEach(out::println);

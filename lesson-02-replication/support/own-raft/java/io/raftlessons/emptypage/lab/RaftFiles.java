@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -88,8 +89,18 @@ public final class RaftFiles {
     }
   }
 
+  /** Starts to look for warnings in another thread. A failure of the search is a warning too. */
+  static CompletableFuture<List<String>> findWarnings(RaftLesson lesson) {
+    return CompletableFuture.supplyAsync(() -> warnings(lesson))
+        .exceptionally(
+            failure ->
+                List.of(
+                    "warning: cannot check whether a grader accepts your files: "
+                        + failure.getCause()));
+  }
+
   /** Returns what would cost points in the instructor's grader. The files must compile. */
-  static List<String> warnings(RaftLesson lesson) {
+  private static List<String> warnings(RaftLesson lesson) {
     try {
       List<SourceFile> sources = used(lesson, mainFile(lesson));
       List<String> warnings = new ArrayList<>(rule(lesson).packageWarnings(sources.get(0)));
@@ -190,7 +201,10 @@ public final class RaftFiles {
   static Map<String, String> texts(RaftLesson lesson) throws IOException {
     Map<String, String> texts = new TreeMap<>();
     for (Path file : files(lesson)) {
-      texts.put(String.valueOf(file.getFileName()), TextFile.read(file).text());
+      String name = String.valueOf(file.getFileName());
+      // Helpers in two packages can have the same name.
+      texts.put(
+          texts.containsKey(name) ? read(file).pathInSources() : name, TextFile.read(file).text());
     }
     // Lesson 2's file can have lesson 1's package too, if the student has copied it by hand.
     return lesson == RaftLesson.FIGURE_2 ? StartingFiles.of(lesson, texts) : texts;
@@ -202,7 +216,7 @@ public final class RaftFiles {
     try (Stream<Path> all = Files.list(mainFile(lesson).resolveSibling(""))) {
       Stream<Path> beside =
           all.filter(file -> String.valueOf(file.getFileName()).matches("\\w+(?<!Test)\\.java"));
-      return Stream.concat(beside, used).distinct().sorted().toList();
+      return Stream.concat(beside, used).distinct().toList();
     }
   }
 

@@ -1,6 +1,8 @@
 package io.raftlessons.course.exercise;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.compiler.MutantCompiler;
@@ -39,6 +41,15 @@ class StudentClassesTest {
       })
   void classOnTheClassPathOrOfAnotherPackageIsNotAdded(String text) throws IOException {
     assertThat(StudentClasses.addTo(loader, Lesson.current(), compile(text))).isFalse();
+  }
+
+  @Test
+  void helperOfAnotherPackageIsAcceptedOnlyIfTheLoaderOfAnEditorHasIt() {
+    ClassLoader ofEditor = ClassLoader.getSystemClassLoader();
+    assertThatCode(() -> StudentClasses.addHelper(Test.class.getName(), new byte[0], ofEditor))
+        .doesNotThrowAnyException();
+    assertThatThrownBy(() -> StudentClasses.addHelper("other.MyHelper", new byte[0], ofEditor))
+        .hasMessageStartingWith("only ./lab can run other.MyHelper");
   }
 
   private static Map<String, byte[]> compile(String text) throws IOException {

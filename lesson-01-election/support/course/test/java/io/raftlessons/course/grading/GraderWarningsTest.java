@@ -2,6 +2,7 @@ package io.raftlessons.course.grading;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlessons.course.Lesson;
 import io.raftlessons.course.exercise.SourceFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -70,7 +71,10 @@ class GraderWarningsTest {
   void fileThatIsTooLargeForTheGraderGetsAWarning(@TempDir Path directory) throws IOException {
     Path file = directory.resolve("MyRaft.java");
     Files.writeString(file, "class MyRaft {}" + " ".repeat(SourceFile.MAX_BYTES));
-    assertThat(GraderWarnings.ofFiles(file)).singleElement().asString().contains("1 MiB");
+    assertThat(GraderWarnings.ofTest(file, Lesson.current()))
+        .singleElement()
+        .asString()
+        .contains("1 MiB");
   }
 
   @Test

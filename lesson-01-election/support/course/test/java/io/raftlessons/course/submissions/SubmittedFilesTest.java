@@ -48,6 +48,10 @@ class SubmittedFilesTest {
     return SubmittedFiles.read(List.of(directory));
   }
 
+  private SubmittedFiles write(String name, String text) throws IOException {
+    return read(name, text.getBytes(StandardCharsets.UTF_8));
+  }
+
   /** Returns the texts of the exercises and the tests by name. */
   private static Map<String, String> texts(SubmittedFiles submitted) throws IOException {
     List<SourceFile> all = submitted.javaFiles();
@@ -182,6 +186,52 @@ class SubmittedFilesTest {
     assertThat(texts(files)).containsValue(TEXT);
     assertThat(String.join("; ", files.problems()))
         .contains("MyData.java is larger than", "notes.zip cannot be unzipped");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"emptypage", "emptypage.storage"})
+  void helperOfAnotherPartIsNoVersionOfAnExercise(String inPackage) throws IOException {
+    write("raft/MyElection.java", "package io.raftlessons." + inPackage + "; class MyElection {}");
+    assertThat(texts(write("exercises/MyElection.java", TEXT))).containsValue(TEXT);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"backup/MyElection.java", "MyElection (1).java"})
+  void fileInAZipBeatsALooseStrayCopy(String stray) throws IOException {
+    write(stray, "class MyElection { int old; }");
+    byte[] zip = zip("MyElection.java", TEXT.getBytes(StandardCharsets.UTF_8));
+    assertThat(texts(read("final.zip", zip))).containsValue(TEXT);
+  }
+
+  @Test
+  void fileThatLabReadsBeatsAZipOfEarlierSources() throws IOException {
+    String path = "src/exercise/java/MyElection.java";
+    read("clone/old.zip", zip(path, new byte[0]));
+    assertThat(texts(write("clone/lesson-01-election/" + path, TEXT))).containsValue(TEXT);
+  }
+
+  @Test
+  void helperAmongTheMainSourcesOfACloneIsFound() throws IOException {
+    String header = "package io.raftlessons.election; ";
+    write("src/main/java/MyUtil.java", header + "class MyUtil {}");
+    write("src/main/java/ReferenceElection.java", header + "class ReferenceElection {}");
+    String main = header + "class MyElection extends ReferenceElection { MyUtil util; }";
+    assertThat(texts(write("src/exercise/java/MyElection.java", main)))
+        .containsOnlyKeys("MyElection.java", "MyUtil.java");
+  }
+
+  @Test
+  void nestedClassHidesAHelperOnlyInsideItsOuterClass() throws IOException {
+    write("MyUtil.java", "class MyUtil {}");
+    String main = "class MyElection { MyUtil util; class Inner { class MyUtil {} } }";
+    assertThat(texts(write("MyElection.java", main))).containsKey("MyUtil.java");
+  }
+
+  @Test
+  void fileInAHiddenFolderCountsOnlyIfThereIsNoOtherVersion() throws IOException {
+    assertThat(texts(write(".work/MyElection.java", TEXT))).containsValue(TEXT);
+    String other = "class MyElection { int other; }";
+    assertThat(texts(write("a/b/MyElection.java", other))).containsValue(other);
   }
 
   @Test
