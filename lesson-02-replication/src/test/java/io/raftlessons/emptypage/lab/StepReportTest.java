@@ -8,6 +8,7 @@ import io.raftlessons.course.StudentImplementation;
 import io.raftlessons.course.exercise.Hints;
 import io.raftlessons.course.steps.ChapterStep;
 import io.raftlessons.emptypage.check.Goal;
+import io.raftlessons.emptypage.check.WatchedServer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -136,6 +137,37 @@ class StepReportTest {
     write(edit(after("step-2.4"), "this.me = me;", "this.me = me;" + stream));
 
     assertThat(lab("1")).contains("30 of 30 points");
+  }
+
+  @Test
+  void largeTableThatAStreamFillsOnceKeepsItsPoints() throws IOException {
+    String table =
+        "static final int SUM = java.util.stream.IntStream.range(0, 1 << 21).map(i -> i).sum();";
+    write(edit(after("step-2.4"), "private final int me;", "private final int me;" + table));
+
+    assertThat(lab("1")).contains("30 of 30 points");
+  }
+
+  @Test
+  void printThroughAStreamInAStaticFieldIsShown() throws IOException {
+    String field = "private final int me; static final java.io.PrintStream OUT = System.out;";
+    String withField = edit(after("step-2.1"), "private final int me;", field);
+    write(edit(withField, "this.me = me;", "this.me = me; OUT.println(\"created\" + me);"));
+
+    assertThat(lab("1")).contains("created0", "These are your prints");
+  }
+
+  @Test
+  void placeNamesAHelperOfAnotherPackageButNeitherTheJdkNorTheCallersOfTheStudent() {
+    StackTraceElement[] stack = {
+      new StackTraceElement("java.util.ArrayList", "get", "ArrayList.java", 1),
+      new StackTraceElement("util.Quorum", "of", "Quorum.java", 2),
+      new StackTraceElement("io.raftlessons.emptypage.MyRaft", "tick", "MyRaft.java", 3),
+      new StackTraceElement("org.junit.Runner", "run", "Runner.java", 4)
+    };
+
+    assertThat(WatchedServer.place(stack))
+        .isEqualTo(" in of (Quorum.java:2), called from tick (MyRaft.java:3)");
   }
 
   @Test

@@ -26,20 +26,38 @@ public final class ForgettingScripts {
           new Setting(StoreGroup::restartLeader, StoreGroup::restartLeader),
           new Setting(StoreGroup::cutOffFollower, StoreGroup::changeLeader));
 
+  /** The moves of a script, and the sentence of the rule that they test. */
+  public record Script(String rule, Consumer<StoreGroup> moves) {}
+
   private ForgettingScripts() {}
 
   /** Returns each script in each setting, the simplest first. Each needs a new group. */
-  public static List<Consumer<StoreGroup>> all() {
-    List<Consumer<StoreGroup>> scripts = new ArrayList<>();
-    scripts.add(ForgettingScripts::proposesOnlyInRequest);
+  public static List<Script> all() {
+    List<Script> scripts = new ArrayList<>();
+    scripts.add(
+        new Script(Rule.PROPOSES_IN_REQUEST.sentence(), ForgettingScripts::proposesOnlyInRequest));
     for (Setting setting : SETTINGS) {
-      scripts.add(group -> forgetsItsLastKeyAndSession(group, setting));
-      scripts.add(group -> keepsTheValueOfAnExpiredSession(group, setting));
-      scripts.add(group -> keepsTheSessionsOfADeletedKey(group, setting));
-      scripts.add(group -> keepsOtherSessions(group, setting));
-      scripts.add(group -> keepsOtherKeys(group, setting));
-      scripts.add(group -> freesSessions(group, setting));
-      scripts.add(group -> freesKeys(group, setting));
+      scripts.add(
+          new Script(
+              Rule.DELETED_STAYS_DELETED.sentence(),
+              group -> forgetsItsLastKeyAndSession(group, setting)));
+      scripts.add(
+          new Script(
+              Rule.FORGETS_NOTHING_ELSE.sentence(),
+              group -> keepsTheValueOfAnExpiredSession(group, setting)));
+      scripts.add(
+          new Script(
+              Rule.FORGETS_NOTHING_ELSE.sentence(),
+              group -> keepsTheSessionsOfADeletedKey(group, setting)));
+      scripts.add(
+          new Script(
+              Rule.FORGETS_NOTHING_ELSE.sentence(), group -> keepsOtherSessions(group, setting)));
+      scripts.add(
+          new Script(
+              Rule.FORGETS_NOTHING_ELSE.sentence(), group -> keepsOtherKeys(group, setting)));
+      scripts.add(
+          new Script(Rule.STORE_SHRINKS.sentence(), group -> freesSessions(group, setting)));
+      scripts.add(new Script(Rule.STORE_SHRINKS.sentence(), group -> freesKeys(group, setting)));
     }
     return scripts;
   }
@@ -49,9 +67,9 @@ public final class ForgettingScripts {
     if (!ofWalks.goal().hasStore() || !ofWalks.passed()) {
       return ofWalks;
     }
-    List<Consumer<StoreGroup>> scripts = all();
+    List<Script> scripts = all();
     List<Story> stories = new ArrayList<>();
-    scripts.forEach(script -> play(implementation, script).ifPresent(stories::add));
+    scripts.forEach(script -> play(implementation, script.moves()).ifPresent(stories::add));
     if (stories.isEmpty()) {
       return ofWalks;
     }

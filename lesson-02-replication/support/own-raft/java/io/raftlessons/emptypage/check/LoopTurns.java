@@ -24,21 +24,39 @@ public final class LoopTurns {
   private static final int LONGEST_LOG = 600;
 
   /**
-   * How many of the student's methods may begin between two turns, as a multiple of the limit of a
-   * call. A stream runs several lambdas for each element, in a loop whose turns nobody counts.
+   * How many of the student's methods may begin between two turns while the logs are empty. A right
+   * class may fill a large table with a stream, whose turns nobody counts. With a much higher
+   * limit, an endless stream that collects its elements would fill the heap first.
    */
+  private static final int METHODS = 20_000_000;
+
+  /** The methods that a stream may run for each turn of a search of the log. */
   private static final int METHODS_PER_TURN = 5;
+
+  /**
+   * The limit of a class that has exceeded {@link #METHODS}. Its story takes many more such calls.
+   */
+  private static final int METHODS_AFTER_ENDLESS_STREAM = 1_000_000;
+
+  /** The one of those two limits that holds for the loaded class. */
+  private static int methods = METHODS;
 
   // The running call
   private static int turns;
   private static int limit = PER_CALL;
   private static int methodsSinceTurn;
-  private static int methodLimit = METHODS_PER_TURN * PER_CALL;
+  private static int methodLimit = methods;
 
   /** The turns that the calls to this object have been granted, and have not used. */
   private long unused = RESERVE;
 
   LoopTurns() {}
+
+  /** Grants the full limit of methods to a class that is newly loaded. */
+  public static void beginClass() {
+    methods = METHODS;
+    methodLimit = methods;
+  }
 
   /** Starts the count of a call at 0. */
   public static void restart() {
@@ -57,6 +75,7 @@ public final class LoopTurns {
     if (++methodsSinceTurn <= methodLimit) {
       return true;
     }
+    methods = METHODS_AFTER_ENDLESS_STREAM;
     turns = Math.max(turns, limit); // so that the search for a short story knows the cost
     return false;
   }
@@ -67,7 +86,7 @@ public final class LoopTurns {
     int forSearches = SEARCHES_PER_ENTRY * entries * entries;
     unused += PER_AVERAGE_CALL + forSearches;
     limit = (int) Math.min(unused, PER_CALL + forSearches);
-    methodLimit = METHODS_PER_TURN * (PER_CALL + forSearches);
+    methodLimit = methods + METHODS_PER_TURN * forSearches;
     restart();
   }
 
@@ -76,7 +95,7 @@ public final class LoopTurns {
     unused -= turns;
     limit = PER_CALL;
     methodsSinceTurn = 0;
-    methodLimit = METHODS_PER_TURN * PER_CALL;
+    methodLimit = methods;
   }
 
   static int ofLastCall() {

@@ -42,6 +42,10 @@ public final class WatchedServer {
           "io\\.raftlessons\\.emptypage\\.(?!(RaftServer|archive|bucket|carry|check|cost|ingress|lab"
               + "|members|network|node|replica|run|server|snapshotfile|snapshots|steps|storage|store|why)\\b).*");
 
+  /** Matches a class of the JDK, of the browser's runtime or of the course. */
+  private static final Pattern PROVIDED_CLASS =
+      Pattern.compile("(java|javax|jdk|sun|com\\.sun|org\\.teavm|io\\.raftlessons)\\..*");
+
   final int id;
   int lastApplied;
 
@@ -478,6 +482,8 @@ public final class WatchedServer {
   /** Returns each line of the student's code in a stack trace once, or "" if it has none. */
   public static String place(StackTraceElement[] stack) {
     Set<String> lines = new LinkedHashSet<>();
+    // A class of another package is a helper only if the student's code has called it.
+    Set<String> ofHelpers = new LinkedHashSet<>();
     for (StackTraceElement frame : stack) {
       // An archive can run inside a request of another server, whose frames follow the guard's.
       if (frame.getClassName().equals(CallGuard.class.getName())
@@ -485,11 +491,18 @@ public final class WatchedServer {
         break;
       }
       if (STUDENTS_CLASS.matcher(frame.getClassName()).matches()) {
-        lines.add(
-            frame.getMethodName() + " (" + frame.getFileName() + ":" + frame.getLineNumber() + ")");
+        lines.addAll(ofHelpers);
+        lines.add(lineOf(frame));
+      } else if (frame.getLineNumber() > 0
+          && !PROVIDED_CLASS.matcher(frame.getClassName()).matches()) {
+        ofHelpers.add(lineOf(frame));
       }
     }
     return lines.isEmpty() ? "" : " in " + String.join(", called from ", lines);
+  }
+
+  private static String lineOf(StackTraceElement frame) {
+    return frame.getMethodName() + " (" + frame.getFileName() + ":" + frame.getLineNumber() + ")";
   }
 
   @Override

@@ -60,6 +60,7 @@ final class DependentFiles {
     staying.addAll(ours.keySet());
     Set<Path> leaving = helpers();
     leaving.removeAll(staying);
+    leaving.removeAll(usedByExercises());
 
     List<Path> others = new ArrayList<>(all.keySet());
     others.removeIf(file -> staying.contains(file) || leaving.contains(file));
@@ -77,7 +78,10 @@ final class DependentFiles {
     return leaving;
   }
 
-  /** Includes a file that is named like a type in our class, which lab takes for a helper. */
+  /**
+   * Returns the files of the replaced classes and of their helpers. Includes a file that is named
+   * like a type in our class, which lab takes for a helper.
+   */
   private Set<Path> helpers() throws IOException {
     List<SourceFile> classes = new ArrayList<>();
     ours.forEach((file, text) -> classes.add(new SourceFile(file.toString(), text)));
@@ -86,6 +90,23 @@ final class DependentFiles {
     }
     classes.addAll(existing(ours.keySet()));
     return withHelpers(classes);
+  }
+
+  /** Returns the student's files of the exercises, and the helpers of those files. */
+  private Set<Path> usedByExercises() throws IOException {
+    Set<Path> files = new TreeSet<>();
+    for (SourceFile exercise : all.values()) {
+      if (OwnRaftFiles.isInPackageOfExercises(exercise)) {
+        // Unlike MyRaft, an exercise must name the lesson's package to use a class of it.
+        boolean namesPackage = exercise.text().contains(rule.packagePath().replace('/', '.'));
+        List<SourceFile> visible =
+            all.values().stream()
+                .filter(file -> namesPackage || !rule.isOfThisLesson(file))
+                .toList();
+        rule.usedBy(exercise, visible).forEach(file -> files.add(Path.of(file.path())));
+      }
+    }
+    return files;
   }
 
   private List<SourceFile> existing(Collection<Path> files) {

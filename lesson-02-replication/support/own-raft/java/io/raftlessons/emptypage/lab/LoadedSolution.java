@@ -26,6 +26,7 @@ final class LoadedSolution implements Grading.Solution {
   private final Implementation implementation;
   private final ObjIntConsumer<Goal> progress;
   private volatile boolean printed;
+  private final HiddenPrints prints = new HiddenPrints(() -> printed = true);
 
   /** Reports the newest progress. The waiting thread runs it, because one walk can take long. */
   private volatile Runnable report = () -> {};
@@ -105,7 +106,7 @@ final class LoadedSolution implements Grading.Solution {
   private <T> T withHiddenPrints(
       @Nullable PrintedLines kept, Supplier<T> task, Function<String, T> ifBlocked)
       throws InterruptedException {
-    HiddenPrints prints = new HiddenPrints(() -> printed = true, kept);
+    prints.hide(kept);
     try {
       return BlockingLimit.run(task, ifBlocked, () -> report.run());
     } finally {

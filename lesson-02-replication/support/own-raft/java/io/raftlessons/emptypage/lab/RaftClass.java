@@ -4,6 +4,7 @@ import io.raftlessons.course.UsageException;
 import io.raftlessons.emptypage.RaftServer;
 import io.raftlessons.emptypage.archive.Archive;
 import io.raftlessons.emptypage.check.Implementation;
+import io.raftlessons.emptypage.check.LoopTurns;
 import io.raftlessons.emptypage.ingress.Ingress;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
 import io.raftlessons.emptypage.store.Store;
@@ -47,6 +48,7 @@ public final class RaftClass extends ClassLoader {
     this.mainName = mainName;
     this.storeName = storeName;
     this.classes = classes;
+    LoopTurns.beginClass();
   }
 
   private static String mainName(RaftLesson lesson, Map<String, byte[]> classes) {

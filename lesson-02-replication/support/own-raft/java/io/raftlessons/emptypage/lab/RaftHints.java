@@ -46,7 +46,8 @@ record RaftHints(RaftLesson lesson, Hints hints) {
   /** Says how to name a step, because a mistake in a later step may have opened this one again. */
   private static String otherStep(ChapterStep open) {
     List<ChapterStep> steps = OurSteps.of(OurSteps.goalOf(open));
-    ChapterStep example = steps.get(Math.min(steps.indexOf(open) + 1, steps.size() - 1));
+    int index = steps.indexOf(open);
+    ChapterStep example = steps.get(index + 1 < steps.size() ? index + 1 : Math.max(0, index - 1));
     return "If you work on another step, name it, as in ./lab hint raft %s%n"
         .formatted(example.label());
   }

@@ -97,7 +97,9 @@ final class SkipCommand {
       replace(mine, out);
     } catch (IOException e) {
       throw new CommandFailedException(
-          "cannot write our files: " + e + ". Mend that, and repeat this command");
+          "cannot write our files: "
+              + e
+              + ". Make sure that the folder is writable and the disk has space, and repeat this command");
     }
     out.println("If your editor still shows your own text, reload the file.");
     out.println("In " + lesson.name() + ", ./lab " + checkCommand + " shows what comes next.");
@@ -115,7 +117,10 @@ final class SkipCommand {
 
   private void printCopies(EarlierWork work, Set<Path> mine, PrintStream out) {
     out.println("Your files are kept, with any work on later steps, in " + work.folder());
-    out.println("To get them back in place of ours, type this in " + lesson.name() + ":");
+    out.println(
+        "To get them back, type this in "
+            + lesson.name()
+            + ". It overwrites ours, and your later changes:");
     mine.forEach(file -> out.println("  cp " + shown(work.copyOf(file)) + " " + shown(file)));
     out.println();
   }

@@ -95,6 +95,13 @@ public final class Scene {
     }
   }
 
+  /**
+   * Names the rule of a script that ends without an expectation, for the report of an exception.
+   */
+  void endWith(String rule) {
+    expect(true, rule, "");
+  }
+
   /** Like {@link #expect}, for a condition that only prepares the rule of the script. */
   void require(boolean isMet, String expected, String seen) {
     if (!isSkipping()) {

@@ -72,6 +72,8 @@ final class ReadChecks {
     read(scene, s0, 7);
     Probe reply = replyToProbe(s0).orElse(null);
     if (reply == null) {
+      scene.endWith(
+          "A reply confirms only the reads that began before its probe (reads, rules 1 and 3).");
       return;
     }
     read(scene, s0, 8);
@@ -88,6 +90,7 @@ final class ReadChecks {
     read(scene, s0, 7);
     Probe reply = replyToProbe(s0).orElse(null);
     if (reply == null) {
+      scene.endWith("A read needs the replies of a majority of the voters (reads, rule 3).");
       return;
     }
     s0.receive(1, reply);
@@ -114,6 +117,7 @@ final class ReadChecks {
     read(scene, s0, 7);
     Probe reply = replyToProbe(s0).orElse(null);
     if (reply == null) {
+      scene.endWith("A higher term ends the leader's waiting reads (reads, rules 2 and 4).");
       return;
     }
     s0.receive(1, new Probe(reply.term() + 1, reply.round(), true));

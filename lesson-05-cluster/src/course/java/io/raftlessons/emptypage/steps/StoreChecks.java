@@ -226,10 +226,18 @@ public final class StoreChecks implements ChapterChecks {
   private static StepCheck.Script[] forgettingScripts() {
     List<StepCheck.Script> scripts = new ArrayList<>();
     scripts.add(
-        scene ->
-            scene.skipUnless(
-                start(scene).canForget(), "To begin, let MyStore implement ShrinkableStore."));
-    ForgettingScripts.all().forEach(script -> scripts.add(scene -> script.accept(start(scene))));
+        scene -> {
+          scene.skipUnless(
+              start(scene).canForget(), "To begin, let MyStore implement ShrinkableStore.");
+          scene.endWith("The store starts, and implements ShrinkableStore.");
+        });
+    for (ForgettingScripts.Script script : ForgettingScripts.all()) {
+      scripts.add(
+          scene -> {
+            script.moves().accept(start(scene));
+            scene.endWith(script.rule());
+          });
+    }
     return scripts.toArray(new StepCheck.Script[0]);
   }
 

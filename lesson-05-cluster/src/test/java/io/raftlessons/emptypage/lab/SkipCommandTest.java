@@ -177,6 +177,26 @@ class SkipCommandTest {
   }
 
   @Test
+  void helperThatAnExerciseImportsStays() throws Exception {
+    String members = " { Debug debug; Log log; }";
+    write(
+        "MyRaft.java",
+        "package io.raftlessons.emptypage; import util.Debug; class MyRaft" + members);
+    Path log = write("Log.java", "package io.raftlessons.emptypage; class Log {}");
+    Path debug = Files.createDirectory(root.resolve("util")).resolve("Debug.java");
+    Files.writeString(debug, "package util; public class Debug {}");
+    Files.writeString(
+        Files.createDirectory(root.resolve("io/raftlessons/replication"))
+            .resolve("MyReplication.java"),
+        "package io.raftlessons.replication; import util.Debug; class MyReplication" + members);
+
+    lab(2, "skip", "4.2");
+
+    assertThat(debug).exists();
+    assertThat(log).doesNotExist();
+  }
+
+  @Test
   void skipOfTheStorageLeavesTheHelpersOfTheRaftAlone() throws Exception {
     Path helper = write("Stored.java", "package io.raftlessons.emptypage; class Stored {}");
 

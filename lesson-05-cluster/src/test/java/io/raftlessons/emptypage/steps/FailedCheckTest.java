@@ -47,7 +47,8 @@ class FailedCheckTest {
         for (int call : List.of(1, 2, 30)) {
           StepResult result = new StepCheck(check.step(), List.of(script)).run(throwingAt(call));
 
-          assertThat(String.join("\n", result.details())).doesNotContain("without an exception");
+          assertThat(String.join("\n", result.details()))
+              .doesNotContain("without an exception", "runs to its end");
         }
       }
     }
