@@ -79,7 +79,7 @@ final class NewerJava {
             .orElse("Write the line without " + missingFeature(message));
     return String.format(
         Locale.ROOT,
-        "warning: %s:%d needs a newer JDK, so a grader with Java %d refuses the file. %s.",
+        "warning: %s:%d needs a newer JDK, so a grader with Java %d gives 0 points. %s.",
         error.getSource().getName().replaceFirst(".*/", ""),
         error.getLineNumber(),
         release,
