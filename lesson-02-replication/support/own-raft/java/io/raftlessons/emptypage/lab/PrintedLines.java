@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Keeps the first and the last lines of a text in UTF-8, so that any output fits in a report. */
-final class PrintedLines extends OutputStream {
+public final class PrintedLines extends OutputStream {
   private static final int FIRST_LINES = 10;
   private static final int LAST_LINES = 20;
   private static final int MAX_LINE_LENGTH = 160;
@@ -66,8 +66,11 @@ final class PrintedLines extends OutputStream {
     }
   }
 
-  /** Also replaces control characters, with which a terminal would overwrite the report. */
-  private static String shortened(String text) {
+  /**
+   * Returns a line as a report shows it: cut off, and without control characters, with which a
+   * terminal would overwrite the report. This method also runs in a browser.
+   */
+  public static String shortened(String text) {
     StringBuilder shown = new StringBuilder();
     text.codePoints()
         .limit(MAX_LINE_LENGTH)

@@ -11,6 +11,7 @@ import io.raftlessons.emptypage.cost.CostTable;
 import io.raftlessons.emptypage.cost.Costs;
 import io.raftlessons.emptypage.lab.Grading;
 import io.raftlessons.emptypage.lab.NextStep;
+import io.raftlessons.emptypage.lab.PrintedLines;
 import io.raftlessons.emptypage.lab.RaftLesson;
 import io.raftlessons.emptypage.steps.StepCheck;
 import io.raftlessons.site.worker.Page;
@@ -163,7 +164,9 @@ final class BrowserGrading implements Grading.Solution {
 
   @Override
   public List<StepResult> checkSteps(Verdict verdict) {
-    List<StepResult> results = StepCheck.runAll(reporting, verdict, this::takePrints);
+    List<StepResult> results =
+        StepCheck.runAll(
+            reporting, verdict, () -> takePrints().stream().map(PrintedLines::shortened).toList());
     takePrints(); // The prints of a script that has passed belong to no result.
     return results;
   }
