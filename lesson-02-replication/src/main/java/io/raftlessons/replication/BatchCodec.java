@@ -2,6 +2,7 @@ package io.raftlessons.replication;
 
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftlessons.runtime.Reasons;
 import io.raftlessons.wire.Entry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -187,7 +188,7 @@ final class BatchCodec {
         try {
           entry = Entry.parser().parseFrom(bytes, in.position(), size);
         } catch (InvalidProtocolBufferException e) {
-          return "entry " + index + " cannot be parsed: " + e.getMessage();
+          return "entry " + index + " cannot be parsed: " + Reasons.of(e);
         }
         if (entry.getIndex() != index) {
           return "entry " + entry.getIndex() + " is in the place of entry " + index;

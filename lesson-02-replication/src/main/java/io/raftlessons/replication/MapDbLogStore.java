@@ -3,6 +3,7 @@ package io.raftlessons.replication;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftlessons.runtime.Disk;
 import io.raftlessons.runtime.MapDbFile;
+import io.raftlessons.runtime.Reasons;
 import io.raftlessons.runtime.RepairAdvice;
 import io.raftlessons.wire.Entry;
 import java.io.IOException;
@@ -125,7 +126,7 @@ public final class MapDbLogStore implements LogStore {
       }
       return entry;
     } catch (InvalidProtocolBufferException e) {
-      throw damaged(index, "cannot be parsed: " + e.getMessage());
+      throw damaged(index, "cannot be parsed: " + Reasons.of(e));
     }
   }
 

@@ -15,6 +15,7 @@ import io.raftlessons.core.StepObserver;
 import io.raftlessons.election.Election;
 import io.raftlessons.runtime.EventLoop;
 import io.raftlessons.runtime.Host;
+import io.raftlessons.runtime.Reasons;
 import io.raftlessons.wire.Entry;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -435,7 +436,7 @@ public final class Replica extends AbstractReplicationNode {
     return new RaftException.Shutdown(
         standing
             .failure()
-            .map(cause -> "the server stopped by itself: " + cause.getMessage())
+            .map(cause -> "the server stopped by itself: " + Reasons.of(cause))
             .orElse(
                 hostClosed
                     ? "the server is closed, because its host was closed"

@@ -2,6 +2,7 @@ package io.raftlessons.snapshots;
 
 import io.raftlessons.runtime.Disk;
 import io.raftlessons.runtime.DiskNames;
+import io.raftlessons.runtime.Reasons;
 import io.raftlessons.runtime.UnknownFormatException;
 import io.raftlessons.wire.SnapshotMeta;
 import java.io.IOException;
@@ -274,7 +275,7 @@ public final class FileSnapshotStore implements SnapshotStore {
       } catch (UnknownFormatException e) {
         throw e;
       } catch (IOException e) {
-        scan.damaged().add(new DamagedSnapshot(id, String.valueOf(e.getMessage())));
+        scan.damaged().add(new DamagedSnapshot(id, Reasons.of(e)));
         if (told.add(id)) {
           LOG.warn(
               "{} is damaged and is not used. Check the disk, and keep these files until the server"
@@ -309,7 +310,7 @@ public final class FileSnapshotStore implements SnapshotStore {
       }
       return meta;
     } catch (MetaJson.BrokenException e) {
-      throw new SnapshotDamagedException(id, name + ": " + e.getMessage());
+      throw new SnapshotDamagedException(id, name + ": " + Reasons.of(e));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.raftlessons.snapshots;
 
+import io.raftlessons.runtime.Reasons;
 import io.raftlessons.runtime.UnknownFormatException;
 import io.raftlessons.wire.Server;
 import io.raftlessons.wire.SnapshotMeta;
@@ -108,7 +109,7 @@ public final class MetaJson {
       }
       return meta;
     } catch (IllegalArgumentException | IllegalStateException e) {
-      throw new BrokenException("it differs from what was written: " + e.getMessage());
+      throw new BrokenException("it differs from what was written: " + Reasons.of(e));
     }
   }
 

@@ -4,6 +4,7 @@ import io.raftlessons.membership.ConfigurationHistory;
 import io.raftlessons.replication.LogStart;
 import io.raftlessons.replication.LogStore;
 import io.raftlessons.replication.MachineCursor;
+import io.raftlessons.runtime.Reasons;
 import io.raftlessons.runtime.RepairAdvice;
 import io.raftlessons.runtime.StableStore;
 import io.raftlessons.runtime.UnknownFormatException;
@@ -89,7 +90,7 @@ record Restart(Optional<SnapshotMeta> snapshot, List<PassedOver> passedOver) {
     } catch (UnknownFormatException e) {
       throw e;
     } catch (IOException e) {
-      skipSnapshot(meta.getIndex(), String.valueOf(e.getMessage()), passedOver);
+      skipSnapshot(meta.getIndex(), Reasons.of(e), passedOver);
       return Optional.empty();
     }
   }

@@ -7,6 +7,7 @@ import io.raftlessons.replication.Replica;
 import io.raftlessons.replication.ServerFuture;
 import io.raftlessons.runtime.EventLoop;
 import io.raftlessons.runtime.Host;
+import io.raftlessons.runtime.Reasons;
 import io.raftlessons.snapshots.RestoreEffect.ReadPart;
 import io.raftlessons.snapshots.RestoreEffect.RestoreDone;
 import io.raftlessons.snapshots.RestoreEffect.RestoreFailed;
@@ -111,7 +112,7 @@ final class RestoreCalls {
       ByteString data = call.read(wanted.bytes());
       replica.answer(step -> restores.partRead(step, wanted.requestId(), data));
     } catch (Throwable e) {
-      RestoreException why = RestoreException.nothingDone(String.valueOf(e.getMessage()));
+      RestoreException why = RestoreException.nothingDone(Reasons.of(e));
       why.initCause(e);
       replica.answer(step -> restores.giveUp(step, wanted.requestId(), why));
     }

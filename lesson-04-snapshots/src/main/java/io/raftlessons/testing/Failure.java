@@ -1,6 +1,7 @@
 package io.raftlessons.testing;
 
 import io.raftlessons.replication.StateMachine.Command;
+import io.raftlessons.runtime.Reasons;
 import java.time.Instant;
 import java.util.List;
 
@@ -15,7 +16,7 @@ record Failure(Variation variation, List<Command> log, int cut, Mismatch mismatc
   AssertionError toError(long seed) {
     StringBuilder text = new StringBuilder();
     long index = cut == 0 ? 0 : log.get(cut - 1).index();
-    text.append(variation.situation(index)).append(", ").append(mismatch.getMessage());
+    text.append(variation.situation(index)).append(", ").append(Reasons.of(mismatch));
     text.append(".\nLikely cause: ").append(variation.likelyCause());
     text.append(".\nCommands (").append(log.size()).append("):\n");
     for (int i = 0; i < log.size(); i++) {

@@ -6,6 +6,7 @@ import io.raftlessons.replication.ReleasableSnapshot;
 import io.raftlessons.replication.StateMachine;
 import io.raftlessons.replication.StateMachine.Command;
 import io.raftlessons.replication.StateMachine.Snapshot;
+import io.raftlessons.runtime.Reasons;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -63,7 +64,7 @@ final class Replica<M extends StateMachine> implements AutoCloseable {
     } catch (Mismatch e) {
       deleteDirectory();
       throw new IllegalArgumentException(
-          "The check needs several independent machines, but " + e.getMessage(), e.getCause());
+          "The check needs several independent machines, but " + Reasons.of(e), e.getCause());
     }
   }
 

@@ -4,6 +4,7 @@ import io.raftlessons.emptypage.RaftServer.Entry;
 import io.raftlessons.emptypage.RaftServer.Saved;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
 import io.raftlessons.emptypage.storage.SavedState;
+import io.raftlessons.runtime.Reasons;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -53,7 +54,7 @@ public final class Main {
   }
 
   private static void stop(IOException reason) {
-    System.err.println("Stopped: " + reason.getMessage());
+    System.err.println("Stopped: " + Reasons.of(reason));
     System.exit(1);
   }
 

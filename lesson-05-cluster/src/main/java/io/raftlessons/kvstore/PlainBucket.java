@@ -3,6 +3,7 @@ package io.raftlessons.kvstore;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftlessons.emptypage.archive.Bucket;
+import io.raftlessons.runtime.Reasons;
 import java.io.IOException;
 import java.net.URI;
 import java.util.List;
@@ -119,7 +120,7 @@ public class PlainBucket implements Bucket, AutoCloseable {
       if ("NoSuchKey".equals(code) || "PreconditionFailed".equals(code)) {
         return Optional.empty();
       }
-      throw new IOException("check that the S3 server runs: " + e.getMessage(), e);
+      throw new IOException("check that the S3 server runs: " + Reasons.of(e), e);
     }
   }
 

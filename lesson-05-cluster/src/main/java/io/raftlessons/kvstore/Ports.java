@@ -1,6 +1,7 @@
 package io.raftlessons.kvstore;
 
 import io.raftlessons.emptypage.replica.LocalHttpServer;
+import io.raftlessons.runtime.Reasons;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -38,7 +39,7 @@ record Ports(int first) {
   }
 
   static IOException unusable(String ports, Exception cause) {
-    String problem = "cannot use the " + ports + ": " + cause.getMessage();
+    String problem = "cannot use the " + ports + ": " + Reasons.of(cause);
     return new IOException(problem + ". Stop the other program, or choose another -Dport", cause);
   }
 }

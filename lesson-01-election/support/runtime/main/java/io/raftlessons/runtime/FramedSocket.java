@@ -140,7 +140,7 @@ final class FramedSocket {
         }
       }
     } catch (InvalidProtocolBufferException e) {
-      fail(StreamEnd.malformed("a message is malformed: " + e.getMessage()));
+      fail(StreamEnd.malformed("a message is malformed: " + Reasons.of(e)));
     } catch (IOException e) {
       fail(StreamEnd.unavailable(e.toString()));
     } catch (RuntimeException | Error e) {

@@ -38,7 +38,7 @@ final class GrpcIncoming extends ServerCall.Listener<Frame> implements StreamLay
     try {
       hello = GrpcHeaders.read(headers);
     } catch (IllegalArgumentException e) {
-      peers.refuse(this, StreamEnd.malformed(String.valueOf(e.getMessage())));
+      peers.refuse(this, StreamEnd.malformed(Reasons.of(e)));
       return;
     }
     String impostor = PeerTls.refusalReason(options.tls(), call.getAttributes(), hello.from());

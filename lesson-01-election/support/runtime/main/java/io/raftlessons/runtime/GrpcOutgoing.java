@@ -131,7 +131,7 @@ final class GrpcOutgoing implements StreamLayer.Outgoing {
       try {
         listener.identified(GrpcHeaders.process(answer), GrpcHeaders.contentVersion(answer));
       } catch (IllegalArgumentException e) {
-        listener.ended(StreamEnd.malformed(String.valueOf(e.getMessage())));
+        listener.ended(StreamEnd.malformed(Reasons.of(e)));
       }
     }
 
@@ -150,9 +150,9 @@ final class GrpcOutgoing implements StreamLayer.Outgoing {
     public void onClose(Status status, Metadata trailers) {
       identify(trailers);
       String insecure = PeerTls.failure(status.getCause());
-      String reason = Objects.requireNonNullElse(status.getDescription(), "no reason given");
+      String reason = GrpcReasons.of(status);
       if (status.getCause() != null) {
-        reason += ": " + status.getCause().getMessage(); // The description is only "io exception".
+        reason += ": " + Reasons.of(status.getCause()); // The description is only "io exception".
       }
       listener.ended(
           insecure == null

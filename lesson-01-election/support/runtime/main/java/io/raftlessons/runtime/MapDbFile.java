@@ -80,7 +80,7 @@ public final class MapDbFile implements Closeable {
     try {
       return MapDbVolume.open(disk, file.getFileName().toString(), lock);
     } catch (IOException e) {
-      throw new IOException(path + ": " + e.getMessage(), e);
+      throw new IOException(path + ": " + Reasons.of(e), e);
     }
   }
 

@@ -105,7 +105,7 @@ public final class MapDbVolume extends Volume {
   static IOException failure(String action, String name, Throwable cause) {
     String reason =
         cause instanceof UncheckedIOException
-            ? cause.getMessage()
+            ? Reasons.of(cause)
             : "the file may be damaged (" + cause + "). " + RepairAdvice.TEXT;
     return new IOException("cannot " + action + " " + name + " with MapDB: " + reason, cause);
   }
@@ -123,7 +123,7 @@ public final class MapDbVolume extends Volume {
     try {
       lock.write(work);
     } catch (IOException e) {
-      throw new UncheckedIOException(e.getMessage(), e);
+      throw new UncheckedIOException(Reasons.of(e), e);
     }
   }
 
@@ -131,7 +131,7 @@ public final class MapDbVolume extends Volume {
     try {
       return ByteBuffer.wrap(lock.run(() -> file.read(offset, length)));
     } catch (IOException e) {
-      throw new UncheckedIOException(e.getMessage(), e);
+      throw new UncheckedIOException(Reasons.of(e), e);
     }
   }
 
@@ -145,7 +145,7 @@ public final class MapDbVolume extends Volume {
     try {
       lock.close(file::close);
     } catch (IOException e) {
-      throw new UncheckedIOException(e.getMessage(), e);
+      throw new UncheckedIOException(Reasons.of(e), e);
     }
   }
 

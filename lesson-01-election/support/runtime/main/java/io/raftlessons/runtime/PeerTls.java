@@ -99,7 +99,7 @@ public final class PeerTls {
           ? null
           : "the certificate belongs to " + String.join(", ", names) + ", not to " + name;
     } catch (SSLPeerUnverifiedException | CertificateParsingException e) {
-      return "the certificate cannot be read: " + e.getMessage();
+      return "the certificate cannot be read: " + Reasons.of(e);
     }
   }
 
@@ -116,10 +116,10 @@ public final class PeerTls {
         return "it does not use TLS";
       }
       if (each instanceof CertificateException) {
-        return "its certificate is not accepted: " + each.getMessage();
+        return "its certificate is not accepted: " + Reasons.of(each);
       }
       if (each instanceof SSLException) {
-        failure = "no TLS connection (" + each.getMessage() + "), see the log at the other end";
+        failure = "no TLS connection (" + Reasons.of(each) + "), see the log at the other end";
       }
     }
     return wasInterrupted(cause) ? null : failure;
@@ -134,7 +134,7 @@ public final class PeerTls {
       if (each instanceof SslClosedEngineException
           || each instanceof SslHandshakeTimeoutException
           || each instanceof SocketException
-          || INTERRUPTION.matcher(String.valueOf(each.getMessage())).find()) {
+          || INTERRUPTION.matcher(Reasons.of(each)).find()) {
         return true;
       }
     }

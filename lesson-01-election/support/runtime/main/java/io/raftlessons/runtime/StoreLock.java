@@ -72,7 +72,7 @@ public final class StoreLock {
           store
               + " failed earlier and is not used any more; restart the server when the disk is"
               + " well. First failure: "
-              + failure.getMessage(),
+              + Reasons.of(failure),
           failure);
     }
     return call.run();

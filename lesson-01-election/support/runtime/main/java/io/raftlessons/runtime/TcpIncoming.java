@@ -58,7 +58,7 @@ final class TcpIncoming implements StreamLayer.Incoming, FramedSocket.Handler {
     try {
       hello = header(message);
     } catch (IllegalArgumentException e) {
-      peers.refuse(this, StreamEnd.malformed(String.valueOf(e.getMessage())));
+      peers.refuse(this, StreamEnd.malformed(Reasons.of(e)));
       return;
     }
     stream = peers.open(this, hello);

@@ -69,7 +69,7 @@ final class TcpListener {
               + ":"
               + options.bindPort()
               + ": "
-              + e.getMessage(),
+              + Reasons.of(e),
           e);
     }
   }

@@ -10,6 +10,7 @@ import io.javalin.http.Context;
 import io.javalin.http.HttpResponseException;
 import io.raftlessons.cluster.operator.NodeCalls;
 import io.raftlessons.cluster.operator.wire.OperatorGrpc;
+import io.raftlessons.runtime.GrpcReasons;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.time.Duration;
@@ -48,7 +49,7 @@ public final class OldCommandRoutes implements AdminRoutes {
         StatusRuntimeException.class,
         (e, request) -> {
           request.header("grpc-status", Integer.toString(e.getStatus().getCode().value()));
-          AdminServer.error(request, 502, String.valueOf(e.getStatus().getDescription()));
+          AdminServer.error(request, 502, GrpcReasons.of(e.getStatus()));
         });
   }
 

@@ -7,6 +7,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.raftlessons.emptypage.ingress.Ingress.Call;
 import io.raftlessons.emptypage.server.MainLoop;
 import io.raftlessons.emptypage.server.Server;
+import io.raftlessons.runtime.Reasons;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -51,7 +52,7 @@ final class HttpFront extends Forwarder {
       http.setExecutor(Executors.newFixedThreadPool(32));
       http.start();
     } catch (BindException e) {
-      throw new IOException("cannot use port " + address.getPort() + ": " + e.getMessage(), e);
+      throw new IOException("cannot use port " + address.getPort() + ": " + Reasons.of(e), e);
     }
   }
 

@@ -15,6 +15,7 @@ import io.raftlessons.cluster.http.IdleTimeoutGuard;
 import io.raftlessons.cluster.http.JettyErrors;
 import io.raftlessons.cluster.http.SlowClientMonitor;
 import io.raftlessons.cluster.services.ServiceCallException;
+import io.raftlessons.runtime.Reasons;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -189,8 +190,7 @@ public final class AdminServer implements AutoCloseable {
     config.routes.get("/metrics", this::metrics);
     config.routes.exception(HttpResponseException.class, AdminServer::refused);
     config.routes.exception(
-        ServiceCallException.class,
-        (e, request) -> error(request, e.httpStatus(), String.valueOf(e.getMessage())));
+        ServiceCallException.class, (e, request) -> error(request, e.httpStatus(), Reasons.of(e)));
     config.routes.exception(Exception.class, this::failed);
   }
 
@@ -220,7 +220,7 @@ public final class AdminServer implements AutoCloseable {
         refusal.getStatus(),
         noHandler
             ? request.method() + " " + request.path() + ": " + status.getMessage()
-            : String.valueOf(refusal.getMessage()));
+            : Reasons.of(refusal));
   }
 
   private void health(Context request) {

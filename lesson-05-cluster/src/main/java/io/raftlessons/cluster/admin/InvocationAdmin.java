@@ -18,6 +18,7 @@ import io.raftlessons.cluster.services.wire.Kill;
 import io.raftlessons.cluster.services.wire.SendSignal;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.cluster.services.wire.ServiceReply;
+import io.raftlessons.runtime.Reasons;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -193,7 +194,7 @@ final class InvocationAdmin {
 
   private static String reason(Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    return String.valueOf(cause == null ? failure : cause.getMessage());
+    return Reasons.of(cause == null ? failure : cause);
   }
 
   private CompletableFuture<ServiceReply> change(Context ctx, String id) {

@@ -18,6 +18,7 @@ import io.raftlessons.cluster.operator.wire.Changed;
 import io.raftlessons.cluster.operator.wire.Changed.Standing;
 import io.raftlessons.cluster.operator.wire.Member;
 import io.raftlessons.cluster.operator.wire.SnapshotTaken;
+import io.raftlessons.runtime.Reasons;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
@@ -118,7 +119,7 @@ public final class MemberAdmin implements AdminRoutes {
       try {
         work.run(request, leader());
       } catch (OperatorException e) {
-        throw new HttpResponseException(e.refused() ? 409 : 503, String.valueOf(e.getMessage()));
+        throw new HttpResponseException(e.refused() ? 409 : 503, Reasons.of(e));
       } finally {
         free.release();
       }
@@ -277,7 +278,7 @@ public final class MemberAdmin implements AdminRoutes {
       log.warn(
           "{} has not handed over its partitions, so its running steps may be repeated: {}",
           name,
-          e.getMessage());
+          Reasons.of(e));
     }
   }
 

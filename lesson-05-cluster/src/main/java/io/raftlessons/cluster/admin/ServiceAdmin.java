@@ -14,6 +14,7 @@ import io.raftlessons.cluster.services.wire.PutDeployment;
 import io.raftlessons.cluster.services.wire.RemoveDeployment;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.cluster.services.wire.ServiceReply;
+import io.raftlessons.runtime.Reasons;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -250,7 +251,7 @@ public final class ServiceAdmin implements AdminRoutes {
       }
       throw new ServiceCallException(
           503,
-          "the cluster did not answer: " + (e.getCause() == null ? e : e.getCause()).getMessage());
+          "the cluster did not answer: " + Reasons.of(e.getCause() == null ? e : e.getCause()));
     }
   }
 }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.raftlessons.cluster.state.WriteListener;
 import io.raftlessons.core.Role;
 import io.raftlessons.runtime.EventLoop;
+import io.raftlessons.runtime.Reasons;
 import io.raftlessons.snapshots.Raft;
 import io.raftlessons.snapshots.SnapshotSource;
 import io.raftlessons.wire.SnapshotMeta;
@@ -497,7 +498,7 @@ public final class Archive {
     failuresInARow++;
     failures++;
     view.readWithin(0); // Only a successful read can clear the problem.
-    String why = e instanceof IOException ? String.valueOf(e.getMessage()) : e.toString();
+    String why = e instanceof IOException ? Reasons.of(e) : e.toString();
     if (!closed && !problem.equals(Optional.of(why))) {
       log.warn("cannot upload snapshots to {}; this node will retry: {}", destination, why);
       log.debug("because of", e);

@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.archive;
 
+import io.raftlessons.runtime.Reasons;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +30,7 @@ record BacklogFile(Path file, Backlog backlog, String destination) {
         backlog.load(JSON.readValue(file, Backlog.Saved.class), destination);
       }
     } catch (JacksonException e) {
-      log.warn("cannot read {}, so the age of writes is estimated: {}", file, e.getMessage());
+      log.warn("cannot read {}, so the age of writes is estimated: {}", file, Reasons.of(e));
     }
   }
 

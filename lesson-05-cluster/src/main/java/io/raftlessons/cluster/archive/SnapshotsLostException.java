@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.archive;
 
+import io.raftlessons.runtime.Reasons;
 import java.io.IOException;
 
 /** The destination has answered, and this cluster could restore no snapshot from it. */
@@ -7,6 +8,6 @@ public final class SnapshotsLostException extends IOException {
   private static final long serialVersionUID = 1L;
 
   public SnapshotsLostException(IOException cause) {
-    super(cause.getMessage(), cause);
+    super(Reasons.of(cause), cause);
   }
 }

@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.archive;
 
 import io.raftlessons.runtime.EventLoop;
+import io.raftlessons.runtime.Reasons;
 import io.raftlessons.snapshots.SnapshotSource;
 import io.raftlessons.wire.SnapshotMeta;
 import java.io.IOException;
@@ -181,7 +182,7 @@ final class Uploader {
       return answer.get(ANSWER_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
-      throw new IOException(String.valueOf(cause.getMessage()), cause);
+      throw new IOException(Reasons.of(cause), cause);
     } catch (TimeoutException e) {
       throw new IOException(
           "could not read this node's snapshots within " + ANSWER_SECONDS + " s", e);

@@ -2,6 +2,7 @@ package io.raftlessons.cluster.backup;
 
 import io.raftlessons.cluster.config.ClusterIdentity;
 import io.raftlessons.runtime.PortableFiles;
+import io.raftlessons.runtime.Reasons;
 import io.raftlessons.snapshots.SnapshotChecksum;
 import io.raftlessons.snapshots.SnapshotSource;
 import io.raftlessons.wire.SnapshotMeta;
@@ -90,7 +91,7 @@ public final class BackupFile implements SnapshotSource {
     } catch (NoSuchFileException e) {
       throw new IOException("there is no file " + file, e);
     } catch (ZipException | EOFException e) {
-      throw new IOException(file + " is not a backup, or is damaged: " + e.getMessage(), e);
+      throw new IOException(file + " is not a backup, or is damaged: " + Reasons.of(e), e);
     }
     try {
       BackupFile backup = new BackupFile(file, zip);
@@ -98,7 +99,7 @@ public final class BackupFile implements SnapshotSource {
       return backup;
     } catch (ZipException | EOFException e) {
       zip.close();
-      throw new IOException(file + " is damaged: " + e.getMessage(), e);
+      throw new IOException(file + " is damaged: " + Reasons.of(e), e);
     } catch (IOException | RuntimeException e) {
       zip.close();
       throw e;

@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.backup;
 
 import io.raftlessons.cluster.config.ClusterIdentity;
+import io.raftlessons.runtime.Reasons;
 import io.raftlessons.snapshots.MetaJson;
 import io.raftlessons.snapshots.SnapshotChecksum;
 import io.raftlessons.wire.SnapshotMeta;
@@ -48,7 +49,7 @@ public final class BackupWriter {
     try {
       return MetaJson.decode(name, metaJson);
     } catch (MetaJson.BrokenException e) {
-      throw new IOException(name + " is damaged: " + e.getMessage(), e);
+      throw new IOException(name + " is damaged: " + Reasons.of(e), e);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.config;
 
 import com.google.common.base.Ascii;
+import io.raftlessons.runtime.Reasons;
 import java.io.CharConversionException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -118,7 +119,7 @@ public final class ConfigLoader {
     try {
       put(token, SettingsFile.decode(SecurityFiles.readSecret(Path.of(path))), "file " + path);
     } catch (CharConversionException e) {
-      throw new ConfigException("file %s %s: save it as UTF-8".formatted(path, e.getMessage()));
+      throw new ConfigException("file %s %s: save it as UTF-8".formatted(path, Reasons.of(e)));
     }
   }
 

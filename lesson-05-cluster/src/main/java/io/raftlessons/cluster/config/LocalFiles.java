@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.config;
 
 import com.google.common.base.Throwables;
+import io.raftlessons.runtime.Reasons;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
@@ -12,7 +13,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -34,7 +34,7 @@ public final class LocalFiles {
     if (failure instanceof FileSystemException local) {
       return "%s on this machine: %s".formatted(local.getFile(), why(local));
     }
-    return Objects.requireNonNullElse(failure.getMessage(), failure.toString());
+    return Reasons.of(failure);
   }
 
   /** Returns {@link #reason(IOException)} for a message that already names this file. */

@@ -3,6 +3,7 @@ package io.raftlessons.cluster.config;
 import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
 import io.raftlessons.cluster.text.Utf8Text;
+import io.raftlessons.runtime.Reasons;
 import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.StringReader;
@@ -93,13 +94,13 @@ final class SettingsFile {
       collector.load(new StringReader(decode(Files.readAllBytes(path))));
     } catch (CharConversionException e) {
       throw new ConfigException(
-          "configuration file %s %s: save it as UTF-8".formatted(path, e.getMessage()));
+          "configuration file %s %s: save it as UTF-8".formatted(path, Reasons.of(e)));
     } catch (IOException e) {
       String reason =
           e instanceof NoSuchFileException ? "no such file" : LocalFiles.reason(path, e);
       throw new ConfigException("cannot read configuration file " + path + ": " + reason);
     } catch (IllegalArgumentException e) {
-      throw new ConfigException("configuration file " + path + ": " + e.getMessage());
+      throw new ConfigException("configuration file " + path + ": " + Reasons.of(e));
     }
     return entries;
   }

@@ -2,6 +2,7 @@ package io.raftlessons.cluster.control;
 
 import com.google.common.io.ByteStreams;
 import io.raftlessons.cluster.config.LocalFiles;
+import io.raftlessons.runtime.Reasons;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -93,7 +94,7 @@ public final class ControlClient {
       return Optional.of(exchange(socket, file.get(), command, node, waiting));
     } catch (IOException e) {
       throw new ControlException(
-          "the launcher (pid " + file.get().pid() + ") does not answer: " + e.getMessage(), e);
+          "the launcher (pid " + file.get().pid() + ") does not answer: " + Reasons.of(e), e);
     }
   }
 

@@ -8,6 +8,7 @@ import io.raftlessons.cluster.group.CallException.Outcome;
 import io.raftlessons.cluster.group.Group;
 import io.raftlessons.cluster.group.Place;
 import io.raftlessons.runtime.EventLoop;
+import io.raftlessons.runtime.Reasons;
 import io.raftlessons.wire.Envelope;
 import io.raftlessons.wire.Forward;
 import io.raftlessons.wire.ForwardReply;
@@ -332,7 +333,7 @@ public final class ForwardingGroup implements Group {
                         if (result != null) {
                           succeed(request, result);
                         } else {
-                          String why = String.valueOf(failure.getMessage());
+                          String why = Reasons.of(failure);
                           fail(request, call.operation.outcome(failure), why);
                         }
                       }));

@@ -5,6 +5,7 @@ import io.raftlessons.cluster.config.NodePorts;
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.operator.StallWatch;
 import io.raftlessons.cluster.security.ClusterTls;
+import io.raftlessons.runtime.Reasons;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -256,8 +257,7 @@ public final class AdminHttp {
     } catch (FileSystemException e) {
       download.completeExceptionally(e);
     } catch (IOException e) {
-      download.completeExceptionally(
-          new FileSystemException(file.toString(), null, e.getMessage()));
+      download.completeExceptionally(new FileSystemException(file.toString(), null, Reasons.of(e)));
     }
   }
 

@@ -3,6 +3,7 @@ package io.raftlessons.cluster.http;
 import com.google.common.base.Throwables;
 import io.raftlessons.cluster.http.AdminHttp.AnswerException;
 import io.raftlessons.runtime.PeerTls;
+import io.raftlessons.runtime.Reasons;
 import java.net.ConnectException;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpTimeoutException;
@@ -11,7 +12,6 @@ import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLHandshakeException;
 
@@ -45,7 +45,7 @@ public record RequestFailure(Kind kind, String reason) {
   /** Explains the failure of a future of {@link AdminHttp}. */
   public static RequestFailure of(Throwable failure) {
     Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-    String message = Objects.requireNonNullElse(cause.getMessage(), cause.toString());
+    String message = Reasons.of(cause);
     if (cause instanceof AnswerException) {
       return new RequestFailure(Kind.ERROR, message);
     } else if (cause instanceof ConnectException) {
@@ -67,10 +67,10 @@ public record RequestFailure(Kind kind, String reason) {
     for (Throwable cause : causes) {
       if (cause instanceof CertificateExpiredException) {
         return new RequestFailure(
-            Kind.EXPIRED, "the TLS certificate has expired: " + cause.getMessage());
+            Kind.EXPIRED, "the TLS certificate has expired: " + Reasons.of(cause));
       } else if (cause instanceof CertificateNotYetValidException) {
         return new RequestFailure(
-            Kind.NOT_YET_VALID, "the TLS certificate is not yet valid: " + cause.getMessage());
+            Kind.NOT_YET_VALID, "the TLS certificate is not yet valid: " + Reasons.of(cause));
       }
     }
     if (has(causes, CertPathBuilderException.class)

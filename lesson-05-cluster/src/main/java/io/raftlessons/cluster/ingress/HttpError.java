@@ -4,6 +4,7 @@ import io.raftlessons.cluster.group.CallException;
 import io.raftlessons.cluster.http.ErrorJson;
 import io.raftlessons.cluster.services.protocol.wire.Failure;
 import io.raftlessons.replication.keyvalue.wire.Reply;
+import io.raftlessons.runtime.Reasons;
 import java.io.Serial;
 import java.util.List;
 import java.util.Map;
@@ -75,7 +76,7 @@ final class HttpError extends RuntimeException {
    */
   static HttpError of(CallException failure, String node) {
     int code = failure.outcome() == CallException.Outcome.BUSY ? 429 : 503;
-    return new HttpError(code, node, String.valueOf(failure.getMessage())).with("Retry-After", "1");
+    return new HttpError(code, node, Reasons.of(failure)).with("Retry-After", "1");
   }
 
   /** Returns the error for a call that has passed its deadline with an unknown outcome. */
@@ -106,6 +107,6 @@ final class HttpError extends RuntimeException {
   }
 
   String json() {
-    return ErrorJson.of(code, String.valueOf(getMessage()), source, metadata);
+    return ErrorJson.of(code, Reasons.of(this), source, metadata);
   }
 }

@@ -16,6 +16,7 @@ import io.raftlessons.cluster.services.ServiceCallException;
 import io.raftlessons.cluster.services.calls.ServiceCalls;
 import io.raftlessons.runtime.Address;
 import io.raftlessons.runtime.EventLoop;
+import io.raftlessons.runtime.Reasons;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -211,7 +212,7 @@ public final class Ingress implements AutoCloseable {
               "cannot listen on %s:%d: %s",
               Address.withBrackets(options.host()),
               options.port(),
-              e.getMessage()),
+              Reasons.of(e)),
           e);
     }
   }
@@ -357,8 +358,7 @@ public final class Ingress implements AutoCloseable {
       return HttpError.of(known, options.nodeName());
     }
     if (failure instanceof ServiceCallException known) {
-      return new HttpError(
-          known.httpStatus(), HttpError.INGRESS, String.valueOf(known.getMessage()));
+      return new HttpError(known.httpStatus(), HttpError.INGRESS, Reasons.of(known));
     }
     if (failure instanceof TimeoutException) {
       return HttpError.timedOut(options.nodeName());

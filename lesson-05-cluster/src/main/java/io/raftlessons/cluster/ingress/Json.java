@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.ingress;
 
 import io.raftlessons.cluster.text.Utf8Text;
+import io.raftlessons.runtime.Reasons;
 import java.io.CharConversionException;
 import java.io.StringWriter;
 import java.math.BigDecimal;
@@ -188,7 +189,7 @@ final class Json {
     try {
       return Utf8Text.decode(text);
     } catch (CharConversionException e) {
-      throw HttpError.badRequest("the body " + e.getMessage());
+      throw HttpError.badRequest("the body " + Reasons.of(e));
     }
   }
 

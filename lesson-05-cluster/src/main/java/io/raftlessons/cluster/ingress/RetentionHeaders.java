@@ -7,6 +7,7 @@ import io.raftlessons.cluster.idempotency.KeyRules;
 import io.raftlessons.cluster.idempotency.Refusals;
 import io.raftlessons.cluster.log.Rules.Rule;
 import io.raftlessons.cluster.text.DurationText;
+import io.raftlessons.runtime.Reasons;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -106,7 +107,7 @@ final class RetentionHeaders {
         .exceptionallyCompose(
             failure ->
                 CompletableFuture.failedFuture(
-                    Refusals.KEY_UNKNOWN.equals(CallException.causeOf(failure).getMessage())
+                    Refusals.KEY_UNKNOWN.equals(Reasons.of(CallException.causeOf(failure)))
                         ? invalid
                         : failure));
   }

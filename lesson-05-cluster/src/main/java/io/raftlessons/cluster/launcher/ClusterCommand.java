@@ -7,6 +7,7 @@ import io.raftlessons.cluster.config.SettingFlags;
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.control.ControlException;
 import io.raftlessons.cluster.text.TerminalText;
+import io.raftlessons.runtime.Reasons;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -145,7 +146,7 @@ public final class ClusterCommand {
 
   private static int usage(CommandLine.ParameterException e, String[] args) {
     CommandLine command = e.getCommandLine();
-    command.getErr().println(TerminalText.line("error: " + e.getMessage()));
+    command.getErr().println(TerminalText.line("error: " + Reasons.of(e)));
     command.getErr().println("see '" + command.getCommandSpec().qualifiedName() + " --help'");
     return CommandLine.ExitCode.USAGE;
   }
@@ -155,7 +156,7 @@ public final class ClusterCommand {
     if (e instanceof CommandException
         || e instanceof ControlException
         || e instanceof ConfigException) {
-      command.getErr().println("error: " + e.getMessage());
+      command.getErr().println("error: " + Reasons.of(e));
       return CommandLine.ExitCode.SOFTWARE;
     }
     Throwable cause = e instanceof UncheckedIOException ? e.getCause() : e;

@@ -12,6 +12,8 @@ import io.raftlessons.cluster.operator.OperatorClient;
 import io.raftlessons.cluster.operator.OperatorException;
 import io.raftlessons.cluster.operator.wire.Identity;
 import io.raftlessons.runtime.Address;
+import io.raftlessons.runtime.GrpcReasons;
+import io.raftlessons.runtime.Reasons;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -196,7 +198,7 @@ final class ClusterSearch {
   }
 
   private void noteFailure(Round round, String address, StatusRuntimeException failure) {
-    String why = failure.getStatus().getDescription();
+    String why = GrpcReasons.of(failure.getStatus());
     Optional<String> id = CreationClaim.idIn(failure);
     Optional<String> emptyNode = CreationClaim.emptyNodeIn(failure);
     emptyNode.ifPresent(round.emptyNodes::add);
@@ -247,7 +249,7 @@ final class ClusterSearch {
       }
       return true;
     } catch (OperatorException e) {
-      reasons.add(String.valueOf(e.getMessage()));
+      reasons.add(Reasons.of(e));
       return false;
     }
   }

@@ -2,6 +2,7 @@ package io.raftlessons.cluster.launcher;
 
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.raftlessons.cluster.control.ControlFile;
+import io.raftlessons.runtime.Reasons;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -111,7 +112,7 @@ final class ControlServer implements AutoCloseable {
       try {
         answer = answer(readLine(client), client);
       } catch (CommandException e) {
-        answer = JSON.createObjectNode().put("ok", false).put("message", e.getMessage());
+        answer = JSON.createObjectNode().put("ok", false).put("message", Reasons.of(e));
       }
       send(client, answer);
     } catch (IOException e) {

@@ -18,6 +18,7 @@ import io.raftlessons.cluster.node.NodeMain;
 import io.raftlessons.cluster.node.StoppedNode;
 import io.raftlessons.cluster.s3.EmbeddedS3;
 import io.raftlessons.runtime.Address;
+import io.raftlessons.runtime.Reasons;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -802,8 +803,7 @@ final class Launcher implements AutoCloseable {
     return CompletableFuture.supplyAsync(
             () -> node.stop(NodeMain.STOP_WITH_ALL, timeout),
             task -> LocalNode.daemon(task, "stop-" + node.name()))
-        .exceptionally(
-            failure -> event(String.valueOf(requireNonNull(failure.getCause()).getMessage())));
+        .exceptionally(failure -> event(Reasons.of(requireNonNull(failure.getCause()))));
   }
 
   /**
@@ -835,7 +835,7 @@ final class Launcher implements AutoCloseable {
       try {
         store.close();
       } catch (IOException e) {
-        console.event(String.valueOf(e.getMessage()));
+        console.event(Reasons.of(e));
       }
     }
     nodes.values().forEach(LocalNode::closeLog);

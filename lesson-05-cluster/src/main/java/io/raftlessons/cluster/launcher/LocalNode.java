@@ -3,6 +3,7 @@ package io.raftlessons.cluster.launcher;
 import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.node.NodeMain;
+import io.raftlessons.runtime.Reasons;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -169,7 +170,7 @@ final class LocalNode {
               .thenCompose(end -> output.completeOnTimeout(null, OUTPUT_SECONDS, TimeUnit.SECONDS))
               .thenRunAsync(() -> ended.accept(this));
     } catch (IOException e) {
-      throw new CommandException("cannot start " + name() + ": " + e.getMessage(), e);
+      throw new CommandException("cannot start " + name() + ": " + Reasons.of(e), e);
     }
   }
 
@@ -217,7 +218,7 @@ final class LocalNode {
       log.line(line);
     } catch (IOException e) {
       // Report this to the user only. A full disk for logs must not stop the node.
-      console.output(name(), "(cannot write its log file: " + e.getMessage() + ")");
+      console.output(name(), "(cannot write its log file: " + Reasons.of(e) + ")");
     }
     console.output(name(), line);
   }

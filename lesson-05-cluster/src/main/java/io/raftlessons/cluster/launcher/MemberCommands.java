@@ -7,6 +7,7 @@ import com.google.common.collect.Comparators;
 import io.raftlessons.cluster.admin.MemberList;
 import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.StopLimits;
+import io.raftlessons.runtime.Reasons;
 import java.net.URLEncoder;
 import java.time.Duration;
 import java.util.Locale;
@@ -153,7 +154,7 @@ final class MemberCommands extends BaseCommand {
           String.format(
               Locale.ROOT,
               "%s. %s. 'cluster add %d%s' continues, 'cluster remove %d' removes the node",
-              requireNonNull(e.getCause()).getMessage(),
+              Reasons.of(requireNonNull(e.getCause())),
               seen,
               target.node,
               nonvoter ? " --nonvoter" : "",

@@ -5,6 +5,7 @@ import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.Setting;
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.config.Settings.Listener;
+import io.raftlessons.runtime.Reasons;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -63,7 +64,7 @@ final class PortCheck {
                 "port %d on %s is not free (%s): %s needs it as its %s port. Set another port with %s or %s.",
                 port,
                 config.bindAddress(),
-                e.getMessage(),
+                Reasons.of(e),
                 ClusterConfig.nodeName(node),
                 listener.label(),
                 setting.flag(),

@@ -5,6 +5,7 @@ import io.raftlessons.cluster.config.ConfigLoader;
 import io.raftlessons.cluster.config.Setting;
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.control.ControlException;
+import io.raftlessons.runtime.Reasons;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -63,7 +64,7 @@ final class StoreSettings {
           .map(launcher -> merge(config, launcher))
           .orElse(config);
     } catch (ControlException e) {
-      warn.accept("warning: the settings of the running cluster are unknown: " + e.getMessage());
+      warn.accept("warning: the settings of the running cluster are unknown: " + Reasons.of(e));
       return config;
     }
   }

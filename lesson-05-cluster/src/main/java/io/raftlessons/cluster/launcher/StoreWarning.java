@@ -4,6 +4,7 @@ import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.ClusterIdentity;
 import io.raftlessons.cluster.s3.S3SnapshotStore;
 import io.raftlessons.cluster.s3.SnapshotOwner;
+import io.raftlessons.runtime.Reasons;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Locale;
@@ -65,7 +66,7 @@ final class StoreWarning {
     } catch (IOException e) {
       warn.accept(
           "warning: cannot upload snapshots to %s: %s"
-              .formatted(config.snapshotDestination().orElseThrow(), e.getMessage()));
+              .formatted(config.snapshotDestination().orElseThrow(), Reasons.of(e)));
     }
   }
 }

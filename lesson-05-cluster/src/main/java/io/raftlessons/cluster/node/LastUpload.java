@@ -2,6 +2,7 @@ package io.raftlessons.cluster.node;
 
 import io.raftlessons.cluster.archive.Archive;
 import io.raftlessons.cluster.group.CallException;
+import io.raftlessons.runtime.Reasons;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
@@ -65,7 +66,7 @@ final class LastUpload {
           : Optional.of(
               "may be incomplete, because no quorum has confirmed that this node has all writes. The bucket has every write that this node knows, so nothing is missing if the other nodes have stopped cleanly and without a warning");
     } catch (ExecutionException e) {
-      reason = "failed: " + cause(e).getMessage();
+      reason = "failed: " + Reasons.of(cause(e));
     } catch (TimeoutException e) {
       reason = "did not end within " + limit.toSeconds() + " s, which stop-timeout extends";
     } catch (InterruptedException e) {

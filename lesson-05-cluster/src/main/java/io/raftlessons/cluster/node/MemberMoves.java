@@ -6,6 +6,7 @@ import io.raftlessons.core.Role;
 import io.raftlessons.membership.ChangeResult;
 import io.raftlessons.membership.ConfigurationStatus;
 import io.raftlessons.runtime.EventLoop;
+import io.raftlessons.runtime.Reasons;
 import io.raftlessons.snapshots.Raft;
 import io.raftlessons.wire.Server;
 import java.time.Duration;
@@ -62,7 +63,7 @@ record MemberMoves(ClusterConfig config, Raft raft, EventLoop loop) {
                     "could not record the new address {} of {}; will retry: {}",
                     address,
                     id,
-                    failure.getMessage());
+                    Reasons.of(failure));
               }
             });
   }

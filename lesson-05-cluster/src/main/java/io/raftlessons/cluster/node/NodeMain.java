@@ -5,6 +5,7 @@ import io.raftlessons.cluster.config.ConfigLoader;
 import io.raftlessons.cluster.config.LocalFiles;
 import io.raftlessons.cluster.config.SettingFlags;
 import io.raftlessons.cluster.config.Settings;
+import io.raftlessons.runtime.Reasons;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -149,7 +150,7 @@ public final class NodeMain implements Callable<Integer> {
               () -> {});
     } catch (ConfigException | IOException e) {
       log.error(
-          "cannot start: {}", e instanceof IOException io ? LocalFiles.reason(io) : e.getMessage());
+          "cannot start: {}", e instanceof IOException io ? LocalFiles.reason(io) : Reasons.of(e));
       return CommandLine.ExitCode.SOFTWARE;
     }
     running = node;

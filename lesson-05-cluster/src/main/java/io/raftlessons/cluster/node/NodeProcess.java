@@ -31,6 +31,7 @@ import io.raftlessons.runtime.DataDirectory;
 import io.raftlessons.runtime.Disk;
 import io.raftlessons.runtime.RealDisk;
 import io.raftlessons.runtime.RealHost;
+import io.raftlessons.runtime.Reasons;
 import io.raftlessons.snapshots.Raft;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -447,7 +448,7 @@ final class NodeProcess implements AutoCloseable {
   }
 
   private String fault(Throwable cause) {
-    String what = "this node stops because of a fault: " + cause.getMessage();
+    String what = "this node stops because of a fault: " + Reasons.of(cause);
     try {
       long free = Files.getFileStore(directory).getUsableSpace();
       return free >= FULL_BYTES

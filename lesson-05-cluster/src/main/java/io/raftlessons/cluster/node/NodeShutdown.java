@@ -6,6 +6,7 @@ import io.raftlessons.cluster.config.StopLimits;
 import io.raftlessons.cluster.group.CallException;
 import io.raftlessons.cluster.raft.MemberNames;
 import io.raftlessons.core.Role;
+import io.raftlessons.runtime.Reasons;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -73,7 +74,7 @@ final class NodeShutdown {
                   failure -> {
                     log.info(
                         "the other nodes must elect a leader: {}",
-                        CallException.causeOf(failure).getMessage());
+                        Reasons.of(CallException.causeOf(failure)));
                     return null;
                   });
       await(transfer, limits.transfer(), "leadership transfer");
@@ -170,7 +171,7 @@ final class NodeShutdown {
     try {
       task.get(limit.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException e) {
-      log.warn("{} failed: {}", what, e.getMessage());
+      log.warn("{} failed: {}", what, Reasons.of(e));
     } catch (TimeoutException e) {
       log.warn("{} did not finish within {} ms", what, limit.toMillis());
     } catch (InterruptedException e) {

@@ -10,6 +10,7 @@ import io.raftlessons.cluster.operator.OperatorClient;
 import io.raftlessons.cluster.partition.SnapshotFetcher;
 import io.raftlessons.cluster.state.ClusterMachine;
 import io.raftlessons.cluster.state.ClusterMachine.Content;
+import io.raftlessons.runtime.Reasons;
 import io.raftlessons.snapshots.MetaJson;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -85,7 +86,7 @@ record OtherSnapshots(
     try {
       return MetaJson.decode(from, meta).getSize();
     } catch (MetaJson.BrokenException e) {
-      throw new IOException("the metadata of the snapshot is damaged: " + e.getMessage(), e);
+      throw new IOException("the metadata of the snapshot is damaged: " + Reasons.of(e), e);
     }
   }
 }

@@ -25,6 +25,7 @@ import io.raftlessons.membership.ConfigurationStatus;
 import io.raftlessons.membership.Configurations;
 import io.raftlessons.replication.Replica;
 import io.raftlessons.runtime.GrpcTransport;
+import io.raftlessons.runtime.Reasons;
 import io.raftlessons.snapshots.Raft;
 import io.raftlessons.wire.Server;
 import io.raftlessons.wire.SnapshotMeta;
@@ -150,7 +151,7 @@ record RaftView(
   @Override
   public Optional<String> notReady() {
     if (raft().failure().isPresent()) {
-      return Optional.of("this node stopped: " + raft().failure().get().getMessage());
+      return Optional.of("this node stopped: " + Reasons.of(raft().failure().get()));
     }
     if (Configurations.find(raft().getConfiguration().latest(), name()) == null) {
       return Optional.of("this node does not belong to the cluster; 'cluster add' adds it");

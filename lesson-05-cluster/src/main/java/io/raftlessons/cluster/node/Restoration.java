@@ -5,6 +5,7 @@ import io.raftlessons.cluster.config.ClusterIdentity;
 import io.raftlessons.cluster.s3.ObjectStoreException;
 import io.raftlessons.cluster.s3.S3SnapshotStore;
 import io.raftlessons.cluster.s3.SnapshotOwner;
+import io.raftlessons.runtime.Reasons;
 import io.raftlessons.snapshots.SnapshotDamagedException;
 import io.raftlessons.snapshots.SnapshotSource;
 import io.raftlessons.wire.SnapshotMeta;
@@ -78,7 +79,7 @@ public final class Restoration {
       try {
         return store.open(id);
       } catch (SnapshotDamagedException | ObjectStoreException.NotFound e) {
-        log.error("skipping snapshot {}: {}", id, e.getMessage());
+        log.error("skipping snapshot {}: {}", id, Reasons.of(e));
       }
     }
     throw new IOException(

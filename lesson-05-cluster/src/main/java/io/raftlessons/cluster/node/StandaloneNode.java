@@ -6,6 +6,7 @@ import io.raftlessons.cluster.config.Settings.Listener;
 import io.raftlessons.cluster.operator.NodeCalls;
 import io.raftlessons.cluster.operator.OperatorClient;
 import io.raftlessons.cluster.operator.OperatorException;
+import io.raftlessons.runtime.Reasons;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -89,7 +90,7 @@ public final class StandaloneNode {
       log.info("{} is a voter of cluster {}", name, cluster.name());
       return true;
     } catch (OperatorException e) {
-      log.warn("{} is not a voter yet and will try again: {}", name, e.getMessage());
+      log.warn("{} is not a voter yet and will try again: {}", name, Reasons.of(e));
       return false;
     }
   }

@@ -8,6 +8,7 @@ import io.raftlessons.cluster.partition.CatchUpStatus;
 import io.raftlessons.replication.StateMachine;
 import io.raftlessons.runtime.EventLoop;
 import io.raftlessons.runtime.RealDisk;
+import io.raftlessons.runtime.Reasons;
 import io.raftlessons.snapshots.FileSnapshotStore;
 import io.raftlessons.snapshots.Raft;
 import io.raftlessons.snapshots.SnapshotSink;
@@ -54,7 +55,7 @@ record StateRescue(Node node, EventLoop apply, Archive archive) {
     try {
       return Objects.requireNonNull(Uninterruptibles.getUninterruptibly(task, limit));
     } catch (ExecutionException e) {
-      return "The last upload failed: " + LastUpload.cause(e).getMessage();
+      return "The last upload failed: " + Reasons.of(LastUpload.cause(e));
     } catch (TimeoutException e) {
       return "The last upload did not end within " + limit.toSeconds() + " s";
     }

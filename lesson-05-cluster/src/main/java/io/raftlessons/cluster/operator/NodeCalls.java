@@ -13,6 +13,7 @@ import io.raftlessons.cluster.operator.wire.IdentifyRequest;
 import io.raftlessons.cluster.operator.wire.OperatorGrpc;
 import io.raftlessons.runtime.Address;
 import io.raftlessons.runtime.PeerTls;
+import io.raftlessons.runtime.Reasons;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.Iterator;
@@ -90,7 +91,7 @@ public class NodeCalls implements AutoCloseable {
       }
       String reason =
           e.getCause() instanceof ConnectException
-              ? e.getCause().getMessage()
+              ? Reasons.of(e.getCause())
               : PeerTls.failure(e.getCause());
       throw reason == null
           ? e

@@ -19,6 +19,7 @@ import io.raftlessons.cluster.operator.wire.ReadSnapshotRequest;
 import io.raftlessons.cluster.operator.wire.SnapshotPiece;
 import io.raftlessons.cluster.operator.wire.SnapshotTaken;
 import io.raftlessons.cluster.operator.wire.TransferRequest;
+import io.raftlessons.runtime.GrpcReasons;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
@@ -298,7 +299,7 @@ public final class OperatorClient {
         throw new OperatorException(
             true,
             "%s did not send snapshot %s: %s %s"
-                .formatted(last, id, e.getStatus().getCode(), e.getStatus().getDescription()));
+                .formatted(last, id, e.getStatus().getCode(), GrpcReasons.of(e.getStatus())));
       }
     } finally {
       ended.complete(null);
@@ -362,10 +363,10 @@ public final class OperatorClient {
           return Answer.getDefaultInstance(); // Versions up to 0.9 check nothing.
         }
         if (code == Status.Code.PERMISSION_DENIED || code == Status.Code.UNIMPLEMENTED) {
-          throw new OperatorException(true, asked + ": " + e.getStatus().getDescription());
+          throw new OperatorException(true, asked + ": " + GrpcReasons.of(e.getStatus()));
         }
         perhapsMade |= isChange && !isCheck && code != Status.Code.FAILED_PRECONDITION;
-        why = asked + ": " + code + " " + e.getStatus().getDescription();
+        why = asked + ": " + code + " " + GrpcReasons.of(e.getStatus());
       }
       Thread.sleep(PAUSE_MILLIS);
     } while (System.nanoTime() - start < search.toNanos());

@@ -34,6 +34,7 @@ import io.raftlessons.membership.MembershipEffect.Reason;
 import io.raftlessons.membership.MembershipException;
 import io.raftlessons.replication.RaftException;
 import io.raftlessons.runtime.Address;
+import io.raftlessons.runtime.Reasons;
 import io.raftlessons.snapshots.Raft;
 import io.raftlessons.snapshots.SnapshotSource;
 import io.raftlessons.wire.Server;
@@ -414,7 +415,7 @@ public final class OperatorService extends OperatorGrpc.OperatorImplBase {
                                     .setArchive(present.status().destination())
                                     .setNotArchived(
                                         String.valueOf(
-                                            CallException.causeOf(failure).getMessage()))))
+                                            Reasons.of(CallException.causeOf(failure))))))
         .orElse(CompletableFuture.completedFuture(taken))
         .thenApply(done -> Answer.newBuilder().setSnapshotTaken(done).build());
   }
@@ -460,7 +461,7 @@ public final class OperatorService extends OperatorGrpc.OperatorImplBase {
                 Locale.ROOT,
                 "the snapshot was not verified within %d s. Check the disk of that node",
                 OPEN_SECONDS))
-        : Status.NOT_FOUND.withDescription("this node has no such snapshot: " + cause.getMessage());
+        : Status.NOT_FOUND.withDescription("this node has no such snapshot: " + Reasons.of(cause));
   }
 
   private void answer(
@@ -507,7 +508,7 @@ public final class OperatorService extends OperatorGrpc.OperatorImplBase {
       }
       return Answer.newBuilder().setNotLeader(hint).build();
     }
-    Failed.Builder failed = Failed.newBuilder().setWhy(String.valueOf(cause.getMessage()));
+    Failed.Builder failed = Failed.newBuilder().setWhy(Reasons.of(cause));
     if (cause instanceof RaftException.Busy
         || cause instanceof RaftException.TransferInProgress
         || cause instanceof CallException) {

@@ -6,6 +6,7 @@ import io.grpc.StatusRuntimeException;
 import io.raftlessons.cluster.operator.OperatorClient.PieceReceiver;
 import io.raftlessons.cluster.operator.wire.ReadSnapshotRequest;
 import io.raftlessons.cluster.operator.wire.SnapshotPiece;
+import io.raftlessons.runtime.Reasons;
 import io.raftlessons.snapshots.MetaJson;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -120,7 +121,7 @@ final class SnapshotDownload {
     try {
       return MetaJson.decode("the snapshot", meta.toByteArray()).getId();
     } catch (MetaJson.BrokenException e) {
-      throw new IOException("the metadata of the snapshot is damaged: " + e.getMessage(), e);
+      throw new IOException("the metadata of the snapshot is damaged: " + Reasons.of(e), e);
     }
   }
 

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.raftlessons.cluster.operator.wire.SnapshotPiece;
+import io.raftlessons.runtime.Reasons;
 import io.raftlessons.snapshots.MetaJson;
 import io.raftlessons.snapshots.SnapshotSource;
 import java.io.IOException;
@@ -118,8 +119,7 @@ final class SnapshotStream {
     } catch (IOException e) {
       log.warn("cannot read a snapshot that an operator asked for", e);
       close();
-      receiver.onError(
-          Status.DATA_LOSS.withDescription(String.valueOf(e.getMessage())).asRuntimeException());
+      receiver.onError(Status.DATA_LOSS.withDescription(Reasons.of(e)).asRuntimeException());
     }
   }
 

@@ -10,6 +10,7 @@ import io.javalin.http.HttpStatus;
 import io.raftlessons.cluster.admin.AdminRoutes;
 import io.raftlessons.cluster.admin.NodeView;
 import io.raftlessons.cluster.http.AdminHttp;
+import io.raftlessons.runtime.Reasons;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Locale;
@@ -207,8 +208,7 @@ public final class ClusterPage implements AdminRoutes, AutoCloseable {
       request.contentType("application/json").result(answer + "\n");
     } catch (RuntimeException e) {
       LOG.debug("drill {} failed", action, e);
-      throw new HttpResponseException(
-          HttpStatus.CONFLICT.getCode(), String.valueOf(e.getMessage()));
+      throw new HttpResponseException(HttpStatus.CONFLICT.getCode(), Reasons.of(e));
     }
   }
 

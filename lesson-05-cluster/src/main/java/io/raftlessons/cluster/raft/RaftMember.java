@@ -13,6 +13,7 @@ import io.raftlessons.replication.Applied;
 import io.raftlessons.replication.RaftException;
 import io.raftlessons.replication.keyvalue.KeyValueMachine;
 import io.raftlessons.runtime.EventLoop;
+import io.raftlessons.runtime.Reasons;
 import io.raftlessons.snapshots.Raft;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -69,7 +70,7 @@ public record RaftMember(Raft raft, KeyValueMachine machine, Capacity capacity) 
         failure -> {
           Throwable cause = CallException.causeOf(failure);
           return CompletableFuture.failedFuture(
-              new CallException(outcome(cause), String.valueOf(cause.getMessage())));
+              new CallException(outcome(cause), Reasons.of(cause)));
         });
   }
 

@@ -11,6 +11,7 @@ import io.raftlessons.replication.keyvalue.wire.Reply;
 import io.raftlessons.replication.keyvalue.wire.Request;
 import io.raftlessons.runtime.EventLoop;
 import io.raftlessons.runtime.EventLoop.Timer;
+import io.raftlessons.runtime.Reasons;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -410,7 +411,7 @@ public final class Router {
       }
       if (outcome == Outcome.OVERLOADED && !isOpening) {
         end(call);
-        call.fail(Outcome.BUSY, String.valueOf(CallException.causeOf(failure).getMessage()));
+        call.fail(Outcome.BUSY, Reasons.of(CallException.causeOf(failure)));
       } else {
         repeat(call);
       }

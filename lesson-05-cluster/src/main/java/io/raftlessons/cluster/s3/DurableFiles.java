@@ -120,7 +120,7 @@ final class DurableFiles extends ForwardingBlobStore {
             .formatted(
                 directory,
                 Files.getFileStore(directory).type(),
-                cause == null ? "" : " (" + cause.getReason() + ")",
+                cause == null || cause.getReason() == null ? "" : " (" + cause.getReason() + ")",
                 Settings.DATA_DIR.flag(),
                 Settings.S3_ENDPOINT_URL.flag(),
                 Settings.SNAPSHOT_DESTINATION.flag(),

@@ -3,6 +3,7 @@ package io.raftlessons.cluster.s3;
 import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.runtime.RealDisk;
+import io.raftlessons.runtime.Reasons;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -111,7 +112,7 @@ public final class EmbeddedS3 implements Closeable {
               Locale.ROOT,
               "cannot listen on port %d of 127.0.0.1: %s. Set another port with %s or %s",
               port,
-              e.getMessage(),
+              Reasons.of(e),
               Settings.S3_PORT.flag(),
               Settings.S3_PORT.variable()),
           e);

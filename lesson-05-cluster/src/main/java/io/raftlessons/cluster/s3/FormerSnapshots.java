@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.s3;
 
+import io.raftlessons.runtime.Reasons;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -69,7 +70,7 @@ final class FormerSnapshots {
         try {
           markers.add(Retained.decode(key, objects.get(key, Retained.MAX_BYTES).bytes()));
         } catch (Retained.BrokenException | ObjectStoreException.NotFound e) {
-          LOG.warn("skipping {} in {}: {}", key, objects, e.getMessage());
+          LOG.warn("skipping {} in {}: {}", key, objects, Reasons.of(e));
         }
       }
     }

@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.s3;
 
+import io.raftlessons.runtime.Reasons;
 import io.raftlessons.snapshots.SnapshotDamagedException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -61,7 +62,7 @@ final class ListRecovery {
         try {
           found.add(Retained.Entry.of(snapshots.readMeta(name, name)));
         } catch (SnapshotDamagedException | ObjectStoreException.NotFound e) {
-          LOG.warn("skipping {} in {}: {}", name, objects, e.getMessage());
+          LOG.warn("skipping {} in {}: {}", name, objects, Reasons.of(e));
         }
       }
     }

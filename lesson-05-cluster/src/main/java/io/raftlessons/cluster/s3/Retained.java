@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.s3;
 
 import com.google.common.primitives.Longs;
+import io.raftlessons.runtime.Reasons;
 import io.raftlessons.runtime.UnknownFormatException;
 import io.raftlessons.snapshots.SnapshotChecksum;
 import io.raftlessons.snapshots.SnapshotMetas;
@@ -250,7 +251,7 @@ record Retained(long version, SnapshotOwner owner, List<Entry> snapshots, Map<St
     } catch (JacksonException e) {
       throw new BrokenException("not a list of snapshots: " + e.getOriginalMessage());
     } catch (IllegalArgumentException e) {
-      throw new BrokenException(String.valueOf(e.getMessage()));
+      throw new BrokenException(Reasons.of(e));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.s3;
 
+import io.raftlessons.runtime.Reasons;
 import io.raftlessons.runtime.UnknownFormatException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -91,7 +92,7 @@ final class RetainedObjects {
         if (recovery != null) {
           return recovery.recover(versions.isEmpty() ? 0 : numberOf(name));
         }
-        retry.failed(new IOException(name + " in " + objects + " is damaged: " + e.getMessage()));
+        retry.failed(new IOException(name + " in " + objects + " is damaged: " + Reasons.of(e)));
       }
     }
     throw retry.given();
@@ -180,7 +181,7 @@ final class RetainedObjects {
     try {
       return Retained.decode(group + LATEST, latest.bytes()).version();
     } catch (Retained.BrokenException e) {
-      LOG.warn("replacing the damaged {}{} in {}: {}", group, LATEST, objects, e.getMessage());
+      LOG.warn("replacing the damaged {}{} in {}: {}", group, LATEST, objects, Reasons.of(e));
       return 0;
     }
   }

@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.s3;
 
+import io.raftlessons.runtime.Reasons;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -68,7 +69,7 @@ public final class S3ObjectStore implements ObjectStore {
       // The SDK reads the user's files even if all of their settings are overridden.
       throw new ObjectStoreException(
           "cannot create the AWS client for %s: %s. Check ~/.aws/config and ~/.aws/credentials"
-              .formatted(this, e.getMessage()),
+              .formatted(this, Reasons.of(e)),
           e);
     }
     synchronized (this) {
@@ -101,7 +102,7 @@ public final class S3ObjectStore implements ObjectStore {
       }
       put(key, content, put -> put.ifMatch(bare(etag)));
     } catch (ObjectStoreException.NotFound e) {
-      throw new ObjectStoreException.PreconditionFailed(String.valueOf(e.getMessage()), e);
+      throw new ObjectStoreException.PreconditionFailed(Reasons.of(e), e);
     }
   }
 
@@ -156,7 +157,7 @@ public final class S3ObjectStore implements ObjectStore {
       return Optional.empty(); // This Java allows only algorithms that FIPS 140 permits.
     } catch (IOException | UncheckedIOException e) {
       throw new ObjectStoreException.Unavailable(
-          "cannot read the content for " + key + " on this machine: " + e.getMessage(), e);
+          "cannot read the content for " + key + " on this machine: " + Reasons.of(e), e);
     }
   }
 
@@ -315,14 +316,15 @@ public final class S3ObjectStore implements ObjectStore {
   /** Returns the reason without the request's id, so that a repeated problem has the same text. */
   private static String reason(S3Exception e) {
     AwsErrorDetails details = e.awsErrorDetails();
-    return details == null || details.errorMessage() == null
-        ? "without a reason"
-        : details.errorCode() + ", " + details.errorMessage();
+    if (details == null || details.errorMessage() == null) {
+      return "without a reason";
+    }
+    return (details.errorCode() == null ? "" : details.errorCode() + ", ") + details.errorMessage();
   }
 
   private ObjectStoreException unavailable(String key, Exception e) {
     return new ObjectStoreException.Unavailable(
-        "no answer about " + key + " from " + this + ": " + e.getMessage(), e);
+        "no answer about " + key + " from " + this + ": " + Reasons.of(e), e);
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.raftlessons.cluster.archive.SnapshotsLostException;
 import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.runtime.Disk;
 import io.raftlessons.runtime.RealDisk;
+import io.raftlessons.runtime.Reasons;
 import io.raftlessons.snapshots.FileSnapshotSource;
 import io.raftlessons.snapshots.SnapshotDamagedException;
 import io.raftlessons.snapshots.SnapshotSource;
@@ -411,7 +412,7 @@ public final class S3SnapshotStore implements Archive.Destination, Closeable {
       if (pruneProblem.isEmpty()) {
         LOG.warn("could not delete old snapshots; this node will retry: {}", e.toString());
       }
-      pruneProblem = Optional.of(String.valueOf(e.getMessage()));
+      pruneProblem = Optional.of(Reasons.of(e));
     }
     isPruned = pruneProblem.isEmpty();
   }

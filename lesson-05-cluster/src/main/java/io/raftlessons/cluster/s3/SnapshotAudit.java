@@ -2,6 +2,7 @@ package io.raftlessons.cluster.s3;
 
 import io.raftlessons.cluster.archive.Archive;
 import io.raftlessons.cluster.archive.Coverage;
+import io.raftlessons.runtime.Reasons;
 import io.raftlessons.snapshots.SnapshotDamagedException;
 import io.raftlessons.wire.SnapshotMeta;
 import java.io.IOException;
@@ -111,7 +112,7 @@ final class SnapshotAudit {
         snapshots.download(entry.key(), meta, (position, bytes) -> {});
         verdict = new Verdict(revision, true);
       } catch (SnapshotDamagedException e) {
-        LOG.warn("{}", e.getMessage());
+        LOG.warn("{}", Reasons.of(e));
         verdict = new Verdict(revision, false);
       }
       verdicts.put(entry, verdict);

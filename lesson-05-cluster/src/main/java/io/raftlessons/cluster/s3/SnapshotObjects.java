@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.s3;
 
+import io.raftlessons.runtime.Reasons;
 import io.raftlessons.snapshots.MetaJson;
 import io.raftlessons.snapshots.SnapshotChecksum;
 import io.raftlessons.snapshots.SnapshotDamagedException;
@@ -173,7 +174,7 @@ final class SnapshotObjects {
     try {
       meta = readMeta(entry.key(), entry.id());
     } catch (ObjectStoreException.NotFound e) {
-      throw new SnapshotDamagedException(entry.id(), String.valueOf(e.getMessage()));
+      throw new SnapshotDamagedException(entry.id(), Reasons.of(e));
     }
     if (!Retained.Entry.of(meta).equals(entry)) {
       throw new SnapshotDamagedException(
@@ -189,7 +190,7 @@ final class SnapshotObjects {
       try {
         return MetaJson.decode(key, objects.get(key, MAX_META_BYTES).bytes());
       } catch (MetaJson.BrokenException e) {
-        reason = key + ": " + e.getMessage();
+        reason = key + ": " + Reasons.of(e);
       }
     }
     throw new SnapshotDamagedException(id, reason);

@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.s3;
 
+import io.raftlessons.runtime.Reasons;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -77,7 +78,7 @@ final class StoreCheck {
     try {
       objects.delete(key);
     } catch (ObjectStoreException e) {
-      LOG.warn("could not delete the test object {}: {}", key, e.getMessage());
+      LOG.warn("could not delete the test object {}: {}", key, Reasons.of(e));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.security;
 
+import io.raftlessons.runtime.Reasons;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -151,7 +152,7 @@ public final class CertificateAuthority {
       ContentSigner signature = new JcaContentSignerBuilder("SHA256withECDSA").build(signer);
       return new JcaX509CertificateConverter().getCertificate(content.build(signature));
     } catch (CertIOException | OperatorCreationException | GeneralSecurityException e) {
-      throw new IllegalStateException("cannot sign a certificate: " + e.getMessage(), e);
+      throw new IllegalStateException("cannot sign a certificate: " + Reasons.of(e), e);
     }
   }
 

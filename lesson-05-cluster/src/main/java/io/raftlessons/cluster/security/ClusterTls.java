@@ -4,6 +4,7 @@ import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.ConfigException;
 import io.raftlessons.cluster.config.TlsFiles;
 import io.raftlessons.runtime.PeerTls;
+import io.raftlessons.runtime.Reasons;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -72,7 +73,7 @@ public final class ClusterTls {
     } catch (CertificateException | SSLException e) {
       throw new ConfigException(
           "cannot use the certificate in %s with the authority in %s: %s"
-              .formatted(files.certificate(), files.authorities(), e.getMessage()));
+              .formatted(files.certificate(), files.authorities(), Reasons.of(e)));
     }
   }
 
@@ -91,7 +92,7 @@ public final class ClusterTls {
       }
     } catch (CertificateException e) {
       throw new ConfigException(
-          "the certificate in %s is not valid: %s".formatted(file, e.getMessage()));
+          "the certificate in %s is not valid: %s".formatted(file, Reasons.of(e)));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.security;
 
 import io.raftlessons.runtime.PeerTls;
+import io.raftlessons.runtime.Reasons;
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
@@ -45,7 +46,7 @@ class ClusterTrust extends X509ExtendedTrustManager {
       Throwable cause = e.getCause();
       throw new CertificateException(
           "it is not signed by an authority of cluster %s, or not for this use (%s)"
-              .formatted(cluster, (cause == null ? e : cause).getMessage()),
+              .formatted(cluster, Reasons.of(cause == null ? e : cause)),
           e);
     }
     if (!isNode(certificate)) {

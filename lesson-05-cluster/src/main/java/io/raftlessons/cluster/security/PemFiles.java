@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.raftlessons.cluster.config.ConfigException;
 import io.raftlessons.cluster.config.SecurityFiles;
+import io.raftlessons.runtime.Reasons;
 import java.io.ByteArrayInputStream;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -43,7 +44,7 @@ final class PemFiles {
           CertificateFactory.getInstance("X.509")
               .generateCertificates(new ByteArrayInputStream(content));
     } catch (CertificateException e) {
-      throw new ConfigException(file + " is not a PEM file with certificates: " + e.getMessage());
+      throw new ConfigException(file + " is not a PEM file with certificates: " + Reasons.of(e));
     } catch (StackOverflowError e) {
       // The JDK's parser calls itself for each level of nesting in the file, without a limit.
       throw new ConfigException(

@@ -152,6 +152,22 @@ class LayeringTest {
     assertThat(graph.cycle()).containsExactly("one", "two", "v3", "one");
   }
 
+  /** These methods may return null, which a message would then name as the cause of a failure. */
+  @Test
+  void onlyReasonsReadsTheMessageOfAnException() {
+    String nullable =
+        ".*(Throwable|Exception|Error)(\\$\\w+)?\\.get(Localized)?Message\\(\\)"
+            + "|io\\.grpc\\.Status\\.getDescription\\(\\)";
+    Stream<String> readers =
+        PRODUCT.stream()
+            .filter(type -> !type.getPackageName().matches(".*\\.sim(\\..*)?"))
+            .flatMap(type -> type.getAccessesFromSelf().stream())
+            .filter(access -> access.getTarget().getFullName().matches(nullable))
+            .filter(access -> !access.getTargetOwner().getPackageName().endsWith(".wire"))
+            .map(access -> access.getOriginOwner().getSimpleName());
+    assertThat(readers.distinct()).containsExactlyInAnyOrder("Reasons", "GrpcReasons");
+  }
+
   /** The Java module system forbids split packages. */
   @Test
   void noPackageIsSplitOverTwoLessons() {

@@ -12,6 +12,7 @@ import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.cluster.services.wire.ServiceReply;
 import io.raftlessons.cluster.services.wire.ServiceReply.Status;
 import io.raftlessons.runtime.EventLoop;
+import io.raftlessons.runtime.Reasons;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -102,7 +103,7 @@ final class CommandAppender {
         retry.getSignalBuilder().setIsRetry(true);
         bytes = ServiceCommands.encode(retry.build());
       }
-      overload = known.outcome() == Outcome.OVERLOADED ? String.valueOf(known.getMessage()) : null;
+      overload = known.outcome() == Outcome.OVERLOADED ? Reasons.of(known) : null;
       // A further part of an input waits for its turn, or the stored parts would be wasted.
       if (overload != null && !command.hasInputPart()) {
         refuse(overload);

@@ -22,6 +22,7 @@ import io.raftlessons.cluster.services.wire.Invoke;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.cluster.services.wire.ServiceReply;
 import io.raftlessons.runtime.EventLoop;
+import io.raftlessons.runtime.Reasons;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -310,7 +311,7 @@ public final class ServiceCalls {
                     new ServiceCallException(
                         503,
                         "the cluster cannot answer at the moment, try again: "
-                            + failure.getMessage())));
+                            + Reasons.of(failure))));
   }
 
   /** Returns where the invocations are. During an upgrade, waits until the partitions have them. */

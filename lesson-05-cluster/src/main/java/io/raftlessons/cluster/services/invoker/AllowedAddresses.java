@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.services.invoker;
 
 import io.raftlessons.cluster.services.ServiceCallException;
+import io.raftlessons.runtime.Reasons;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -37,7 +38,7 @@ final class AllowedAddresses implements SocketAddressResolver {
         ServiceUri.checkAddress(address.getAddress());
       }
     } catch (ServiceCallException e) {
-      promise.failed(new IOException(e.getMessage(), e));
+      promise.failed(new IOException(Reasons.of(e), e));
       return;
     }
     promise.succeeded(addresses);

@@ -14,6 +14,7 @@ import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.cluster.services.wire.ServiceReply;
 import io.raftlessons.cluster.services.wire.Told;
 import io.raftlessons.runtime.EventLoop;
+import io.raftlessons.runtime.Reasons;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -377,7 +378,7 @@ final class Attempt {
         fail("the server at this URI is no service with a Restate SDK");
       } else {
         // Another attempt would have the same result.
-        fail(failed("the service sent " + e.getMessage(), false, TOO_LONG));
+        fail(failed("the service sent " + Reasons.of(e), false, TOO_LONG));
       }
     }
   }

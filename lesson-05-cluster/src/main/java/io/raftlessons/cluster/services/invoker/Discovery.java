@@ -4,6 +4,7 @@ import com.google.common.base.Throwables;
 import com.google.common.hash.Hashing;
 import io.raftlessons.cluster.services.ServiceCallException;
 import io.raftlessons.cluster.services.wire.Deployment;
+import io.raftlessons.runtime.Reasons;
 import java.io.IOException;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
@@ -87,7 +88,7 @@ public final class Discovery {
     String advice =
         DiscoveryAdvice.forFailure(failure).orElseGet(() -> tryOtherVersion(uri, address));
     return new ServiceCallException(
-        502, "no service answers at %s: %s. %s".formatted(uri, failure.getMessage(), advice));
+        502, "no service answers at %s: %s. %s".formatted(uri, Reasons.of(failure), advice));
   }
 
   /** Asks a server that has accepted the connection with the other version of HTTP. */

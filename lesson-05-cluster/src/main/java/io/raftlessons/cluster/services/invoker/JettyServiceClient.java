@@ -2,6 +2,7 @@ package io.raftlessons.cluster.services.invoker;
 
 import com.google.protobuf.ByteString;
 import io.raftlessons.cluster.services.wire.Deployment;
+import io.raftlessons.runtime.Reasons;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -237,7 +238,7 @@ public final class JettyServiceClient implements ServiceClient, AutoCloseable {
     if (failure instanceof ClosedChannelException || failure instanceof EOFException) {
       return "the service closed the connection"; // These exceptions have no useful message.
     }
-    return failure.getMessage() == null ? failure.toString() : failure.getMessage();
+    return Reasons.of(failure);
   }
 
   private static void read(Content.Source source, Listener listener, Consumer<String> end) {

@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.services.invoker;
 
+import io.raftlessons.runtime.Reasons;
 import javax.net.ssl.SSLEngine;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 
@@ -25,7 +26,7 @@ final class LazySslContextFactory extends SslContextFactory.Client {
       try {
         super.doStart();
       } catch (Exception e) {
-        throw new IllegalStateException("cannot set up TLS: " + e.getMessage(), e);
+        throw new IllegalStateException("cannot set up TLS: " + Reasons.of(e), e);
       }
       isLoaded = true;
     }

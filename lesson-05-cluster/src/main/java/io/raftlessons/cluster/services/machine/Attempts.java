@@ -21,6 +21,7 @@ import io.raftlessons.cluster.services.wire.ServiceReply;
 import io.raftlessons.cluster.services.wire.ServiceReply.Status;
 import io.raftlessons.cluster.services.wire.Told;
 import io.raftlessons.replication.keyvalue.PersistentMap;
+import io.raftlessons.runtime.Reasons;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -127,10 +128,10 @@ final class Attempts {
       return refuse(
           told.getId(),
           RefusedCommandException.retriable(
-              "the service sent a message that cannot be read: " + e.getMessage()));
+              "the service sent a message that cannot be read: " + Reasons.of(e)));
     } catch (IOException e) {
       return refuse(
-          told.getId(), RefusedCommandException.retriable("the service sent " + e.getMessage()));
+          told.getId(), RefusedCommandException.retriable("the service sent " + Reasons.of(e)));
     }
   }
 
@@ -256,7 +257,7 @@ final class Attempts {
 
   private ServiceReply refuse(String id, RefusedCommandException refused) {
     Invocation invocation = invocations.running(id);
-    String reason = String.valueOf(refused.getMessage());
+    String reason = Reasons.of(refused);
     if (refused.terminalCode() != 0) {
       invocations.end(invocation, Notifications.failedOutput(refused.terminalCode(), reason));
     } else if (refused.lack() != Lack.NOTHING && invocations.rules().has(Rule.WAITS_FOR_ROOM)) {

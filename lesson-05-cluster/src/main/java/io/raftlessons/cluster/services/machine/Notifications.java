@@ -11,6 +11,7 @@ import io.raftlessons.cluster.services.protocol.wire.OutputCommand;
 import io.raftlessons.cluster.services.protocol.wire.ProposeRunCompletion;
 import io.raftlessons.cluster.services.protocol.wire.Value;
 import io.raftlessons.cluster.services.protocol.wire.Void;
+import io.raftlessons.runtime.Reasons;
 
 /** Builds the messages by which the machine tells services about results. */
 final class Notifications {
@@ -53,7 +54,7 @@ final class Notifications {
       parsed = OutputCommand.parseFrom(output);
     } catch (InvalidProtocolBufferException e) {
       // Only the first version with services has stored such outputs.
-      return failure(500, "the output of the call cannot be read: " + e.getMessage());
+      return failure(500, "the output of the call cannot be read: " + Reasons.of(e));
     }
     return parsed.hasFailure() ? failure(parsed.getFailure()) : value(parsed.getValue());
   }
