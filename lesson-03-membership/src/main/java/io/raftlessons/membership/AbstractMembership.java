@@ -75,7 +75,7 @@ public abstract class AbstractMembership implements Membership, PeerListener {
     recorder = new DiskRecorder(config, stored, disks);
     contacts = new FollowerContactMonitor(config);
     changes = new ConfigurationChanges(log, history, transfer, replication, disks, this);
-    groups = new GroupIdentityCheck(stored, replication, this::memberOfOtherGroup);
+    groups = new GroupIdentityCheck(stored, history, replication, this::memberOfOtherGroup);
   }
 
   /**

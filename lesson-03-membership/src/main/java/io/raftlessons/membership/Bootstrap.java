@@ -9,7 +9,6 @@ import io.raftlessons.wire.HardState;
 import java.io.IOException;
 import java.util.List;
 import java.util.random.RandomGenerator;
-import java.util.zip.CRC32;
 
 /**
  * Changes the stores of a server that is not running. It writes the first configuration, or a new
@@ -164,9 +163,7 @@ final class Bootstrap {
   }
 
   private static int hash(Configuration configuration) {
-    CRC32 checksum = new CRC32();
-    checksum.update(configuration.toByteArray());
-    return (int) checksum.getValue() & ((1 << CONFIGURATION_BITS) - 1);
+    return (int) Configurations.checksum(configuration) & ((1 << CONFIGURATION_BITS) - 1);
   }
 
   /**

@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -114,6 +115,13 @@ public final class Configurations {
         .forEach(
             server -> plain.addServers(server.toBuilder().clearStorage().clearJoined().build()));
     return plain.build();
+  }
+
+  /** Returns a checksum of 32 bits. Terms and group ids contain it, so it must never change. */
+  static long checksum(Configuration configuration) {
+    CRC32 checksum = new CRC32();
+    checksum.update(configuration.toByteArray());
+    return checksum.getValue();
   }
 
   /** Returns the configuration with the joining index of its new servers set to {@code index}. */

@@ -20,6 +20,10 @@ import org.jspecify.annotations.Nullable;
  * the id, and the other servers take it from the leader's messages. Each server stores the id, so
  * that it knows its group immediately after a restart.
  *
+ * <p>The id is final only when the group has committed an entry. Until then a crash can make the
+ * next leader choose another id. So the upper half of an id is a checksum of the group's first
+ * configuration, which all of these leaders have in common.
+ *
  * <p>A recovery makes a new group out of some servers, because the others seem to be lost. If the
  * others run again, they can be a majority of the former group. Their terms show that they were
  * left out, see {@link Bootstrap#recoveries}. So they are refused even if their version sends no
@@ -27,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class GroupIdentityCheck {
   private final HardState stored;
+  private final ConfigurationHistory history;
   private final Replication replication;
   private final BiConsumer<Step, String> memberOfOtherGroup;
 
@@ -41,8 +46,12 @@ final class GroupIdentityCheck {
    *     group
    */
   GroupIdentityCheck(
-      HardState stored, Replication replication, BiConsumer<Step, String> memberOfOtherGroup) {
+      HardState stored,
+      ConfigurationHistory history,
+      Replication replication,
+      BiConsumer<Step, String> memberOfOtherGroup) {
     this.stored = stored;
+    this.history = history;
     this.replication = replication;
     this.memberOfOtherGroup = memberOfOtherGroup;
     group = stored.getGroup();
@@ -54,7 +63,10 @@ final class GroupIdentityCheck {
    */
   void becameLeader(Step step) {
     if (group == 0) {
-      use(step, stored.getStorage() + stored.getLife() + step.currentTerm());
+      long origin = Configurations.checksum(Configurations.withoutHistory(history.latest()));
+      long unique = stored.getStorage() + stored.getLife() + step.currentTerm();
+      long lowerHalf = (unique ^ (unique >>> Integer.SIZE)) & 0xFFFF_FFFFL;
+      use(step, (origin << Integer.SIZE) | lowerHalf);
     }
   }
 
@@ -88,8 +100,11 @@ final class GroupIdentityCheck {
         fromVoter
             && message.hasAppendEntries()
             && message.getAppendEntries().getReceiverJoined() == 0;
-    // The voters of a new group may have different ids until they hear the same leader.
-    if (later == 0 && fromVoter || later >= 0 && (!otherId || kept)) {
+    // The servers of a new group may have different ids until they hear the same leader.
+    if (later == 0 && (fromVoter || isOfSameNewGroup(message))) {
+      return true;
+    }
+    if (later >= 0 && (!otherId || kept)) {
       return true;
     }
     if (later < 0 && fromVoter) {
@@ -108,6 +123,19 @@ final class GroupIdentityCheck {
       refuseLeader(step, message);
     }
     return false;
+  }
+
+  /**
+   * Returns whether this server knows only the beginning of its group, and the sender's group began
+   * with the same configuration. Such a server may not know the sender as a voter: its log may be
+   * empty, or the sender may have joined later.
+   */
+  private boolean isOfSameNewGroup(Envelope message) {
+    // A leader records the disks only after a commit. They tell this group from a second one that
+    // was bootstrapped with the same configuration.
+    boolean isNew = history.latest().getServersList().stream().allMatch(s -> s.getStorage() == 0);
+    boolean sameOrigin = (message.getGroup() >>> Integer.SIZE) == (group >>> Integer.SIZE);
+    return isNew && sameOrigin;
   }
 
   /** Refuses the leader of another group. It learns the reason from the id in the answer. */
