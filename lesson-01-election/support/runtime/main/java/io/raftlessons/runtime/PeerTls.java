@@ -116,13 +116,22 @@ public final class PeerTls {
         return "it does not use TLS";
       }
       if (each instanceof CertificateException) {
-        return "its certificate is not accepted: " + Reasons.of(each);
+        return "its certificate is not accepted: " + withLikelyCause(each);
       }
       if (each instanceof SSLException) {
-        failure = "no TLS connection (" + Reasons.of(each) + "), see the log at the other end";
+        failure = "no TLS connection (" + withLikelyCause(each) + "), see the log at the other end";
       }
     }
     return wasInterrupted(cause) ? null : failure;
+  }
+
+  private static String withLikelyCause(Throwable failure) {
+    String message = Reasons.of(failure);
+    return failure instanceof CertificateProblem.Refusal
+        ? message
+        : CertificateProblem.of(failure)
+            .map(cause -> message + ". " + cause.advice())
+            .orElse(message);
   }
 
   /**

@@ -2,13 +2,12 @@ package io.raftlessons.cluster.http;
 
 import com.google.common.base.Throwables;
 import io.raftlessons.cluster.http.AdminHttp.AnswerException;
+import io.raftlessons.runtime.CertificateProblem;
 import io.raftlessons.runtime.PeerTls;
 import io.raftlessons.runtime.Reasons;
 import java.net.ConnectException;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpTimeoutException;
-import java.security.cert.CertPathBuilderException;
-import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.util.List;
@@ -73,13 +72,16 @@ public record RequestFailure(Kind kind, String reason) {
             Kind.NOT_YET_VALID, "the TLS certificate is not yet valid: " + Reasons.of(cause));
       }
     }
-    if (has(causes, CertPathBuilderException.class)
-        || has(causes, CertPathValidatorException.class)) {
+    CertificateProblem problem = CertificateProblem.of(causes.get(0)).orElse(null);
+    if (problem != null && problem.isAboutTrust()) {
       return mismatch(
-          "its certificate has an unknown authority: set RAFT_TLS__CA_FILE to the ca.pem of the cluster");
-    } else if (message.contains("No subject alternative") || message.contains("No name matching")) {
+          "its certificate has an unknown authority. %s: check that RAFT_TLS__CA_FILE names the ca.pem of the cluster"
+              .formatted(problem.advice()));
+    } else if (problem == CertificateProblem.WRONG_NAME) {
       return mismatch(
           "its certificate has the wrong name: it names neither this host nor a node of this cluster. Use a host name of the certificate, or set RAFT_CLUSTER_NAME to the name of the cluster");
+    } else if (problem != null) {
+      return mismatch("the TLS handshake failed. " + problem.advice());
     } else if (has(causes, SSLHandshakeException.class) && !PeerTls.wasInterrupted(causes.get(0))) {
       return mismatch("the TLS handshake failed: " + message);
     }

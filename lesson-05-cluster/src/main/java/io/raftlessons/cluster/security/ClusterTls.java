@@ -3,6 +3,7 @@ package io.raftlessons.cluster.security;
 import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.ConfigException;
 import io.raftlessons.cluster.config.TlsFiles;
+import io.raftlessons.runtime.CertificateProblem;
 import io.raftlessons.runtime.PeerTls;
 import io.raftlessons.runtime.Reasons;
 import java.io.IOException;
@@ -91,8 +92,9 @@ public final class ClusterTls {
                 .formatted(file, name, names));
       }
     } catch (CertificateException e) {
+      String advice = CertificateProblem.of(e).map(problem -> ". " + problem.advice()).orElse("");
       throw new ConfigException(
-          "the certificate in %s is not valid: %s".formatted(file, Reasons.of(e)));
+          "the certificate in %s is not valid: %s%s".formatted(file, Reasons.of(e), advice));
     }
   }
 

@@ -1,5 +1,7 @@
 package io.raftlessons.cluster.security;
 
+import io.raftlessons.runtime.CertificateProblem;
+import io.raftlessons.runtime.CertificateProblem.Refusal;
 import io.raftlessons.runtime.PeerTls;
 import io.raftlessons.runtime.Reasons;
 import java.net.Socket;
@@ -9,9 +11,11 @@ import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
 import java.util.Date;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
+import javax.security.auth.x500.X500Principal;
 
 /**
  * Trusts the nodes of one cluster, on any host. The certificate of a node is signed by the
@@ -34,7 +38,8 @@ class ClusterTrust extends X509ExtendedTrustManager {
   }
 
   /** Checks a certificate. The messages are for the logs of both ends. */
-  private void require(X509Certificate certificate, Check signature) throws CertificateException {
+  private void require(X509Certificate[] chain, Check signature) throws CertificateException {
+    X509Certificate certificate = chain[0];
     requireUnexpired(certificate);
     Date begin = certificate.getNotBefore();
     if (begin.after(new Date())) {
@@ -43,17 +48,31 @@ class ClusterTrust extends X509ExtendedTrustManager {
     try {
       signature.run();
     } catch (CertificateException e) {
-      Throwable cause = e.getCause();
-      throw new CertificateException(
-          "it is not signed by an authority of cluster %s, or not for this use (%s)"
-              .formatted(cluster, Reasons.of(cause == null ? e : cause)),
-          e);
+      throw refusal(chain, e);
     }
     if (!isNode(certificate)) {
       throw new CertificateException(
           "it belongs to %s and not to a node of cluster %s, such as node-1.%s"
               .formatted(PeerTls.dnsNames(certificate), cluster, cluster));
     }
+  }
+
+  /** Adds the likely cause to a failure of the JDK's check. */
+  private CertificateException refusal(X509Certificate[] chain, CertificateException failure) {
+    Optional<CertificateProblem> problem = CertificateProblem.of(failure);
+    if (problem.isEmpty()) {
+      return failure;
+    } else if (!problem.get().isAboutTrust()) {
+      return new Refusal(Reasons.of(failure), problem.get(), failure);
+    }
+    X509Certificate last = chain[chain.length - 1];
+    X500Principal issuer = last.getIssuerX500Principal();
+    // A chain that ends with a root lacks no intermediate certificate.
+    boolean isComplete = issuer.equals(last.getSubjectX500Principal());
+    return new Refusal(
+        "it is not signed by an authority of cluster %s, but by %s".formatted(cluster, issuer),
+        isComplete ? CertificateProblem.OTHER_AUTHORITY : problem.get(),
+        failure);
   }
 
   static void requireUnexpired(X509Certificate certificate) throws CertificateException {
@@ -71,12 +90,12 @@ class ClusterTrust extends X509ExtendedTrustManager {
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
-    require(chain[0], () -> authority.checkClientTrusted(chain, type));
+    require(chain, () -> authority.checkClientTrusted(chain, type));
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
-    require(chain[0], () -> authority.checkServerTrusted(chain, type));
+    require(chain, () -> authority.checkServerTrusted(chain, type));
   }
 
   @Override

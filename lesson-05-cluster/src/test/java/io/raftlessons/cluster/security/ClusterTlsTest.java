@@ -110,7 +110,8 @@ class ClusterTlsTest {
     assertThatThrownBy(() -> authority.read("node-1", expired))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("is not valid")
-        .hasMessageContaining("it expired on 20");
+        .hasMessageContaining("it expired on 20")
+        .hasMessageContaining("correct the clock");
   }
 
   @Test

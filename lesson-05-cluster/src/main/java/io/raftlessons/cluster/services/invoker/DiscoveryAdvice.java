@@ -1,15 +1,12 @@
 package io.raftlessons.cluster.services.invoker;
 
 import com.google.common.base.Throwables;
+import io.raftlessons.runtime.CertificateProblem;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.SocketTimeoutException;
-import java.security.cert.CertPathBuilderException;
-import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateExpiredException;
-import java.security.cert.CertificateNotYetValidException;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLException;
@@ -49,17 +46,22 @@ final class DiscoveryAdvice {
   }
 
   private static String forTls(IOException failure) {
-    if (has(failure, CertificateExpiredException.class)
-        || has(failure, CertificateNotYetValidException.class)) {
-      return "Its certificate is not valid today. Renew it, or correct the clock of this node";
-    }
-    if (has(failure, CertPathBuilderException.class)
-        || has(failure, CertPathValidatorException.class)) {
-      return "This node does not trust its certificate. Name the authority with --jvm-options=-Djavax.net.ssl.trustStore=FILE";
-    }
-    return has(failure, CertificateException.class)
-        ? "Check that its certificate contains the host of the uri"
-        : "The TLS handshake failed. If the service does not use TLS, register it with http://";
+    return forCertificate(failure)
+        .orElse(
+            has(failure, CertificateException.class)
+                ? "Check its certificate"
+                : "The TLS handshake failed. If the service does not use TLS, register it with http://");
+  }
+
+  /** Returns the advice for a refused certificate; empty for any other failure. */
+  static Optional<String> forCertificate(Throwable failure) {
+    return CertificateProblem.of(failure)
+        .map(
+            problem ->
+                problem.isAboutTrust()
+                    ? "This node does not trust its certificate. %s: name that CA with --jvm-options=-Djavax.net.ssl.trustStore=FILE"
+                        .formatted(problem.advice())
+                    : problem.advice());
   }
 
   private static boolean has(Throwable failure, Class<? extends Throwable> type) {

@@ -231,7 +231,9 @@ public final class JettyServiceClient implements ServiceClient, AutoCloseable {
     if (!result.isFailed()) {
       return "";
     }
-    return describe(result.getFailure());
+    Throwable failure = result.getFailure();
+    return describe(failure)
+        + DiscoveryAdvice.forCertificate(failure).map(advice -> ". " + advice).orElse("");
   }
 
   private static String describe(Throwable failure) {

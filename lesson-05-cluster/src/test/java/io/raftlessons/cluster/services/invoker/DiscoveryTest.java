@@ -115,7 +115,7 @@ class DiscoveryTest {
     server.start();
     try {
       assertThat(refusal("https://127.0.0.1:" + tls.getLocalPort(), false))
-          .contains("does not trust its certificate");
+          .contains("does not trust its certificate", "lacks an intermediate certificate");
       assertThat(refusal("http://127.0.0.1:" + tls.getLocalPort(), false))
           .endsWith("must begin with https://");
       assertThat(refusal("https://127.0.0.1:" + plain.getLocalPort(), false))
