@@ -11,29 +11,27 @@ import java.util.Optional;
  * from 1 to 65535.
  */
 public record Address(String host, int port) {
-  private static final int MAX_LENGTH = 300;
-
   /**
    * Parses an address.
    *
-   * @throws IllegalArgumentException if the text does not have the form "host:port"; a host name
-   *     must not contain an underscore
+   * @throws IllegalArgumentException if the text does not have the form "host:port". A host name
+   *     has only ASCII letters, digits, hyphens and dots. The message names the fault
    */
   public static Address parse(String text) {
-    return of(text)
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "not an address of the form host:port"
-                        + (text.indexOf(':') == text.lastIndexOf(':') || text.contains("/")
-                            ? ": "
-                            : " (write IPv6 in brackets, as in [::1]:7001): ")
-                        + text.substring(0, Math.min(text.length(), MAX_LENGTH))));
+    return of(text).orElseThrow(() -> new IllegalArgumentException(refusal(text)));
+  }
+
+  /** Returns the message for a text that {@link #parse} refuses. */
+  static String refusal(String text) {
+    return "not an address of the form host:port (%s): %s"
+        .formatted(
+            AddressSyntax.explain(text),
+            text.substring(0, Math.min(text.length(), AddressSyntax.MAX_LENGTH)));
   }
 
   /** Returns the address; empty if {@link #parse} would refuse the text. */
   static Optional<Address> of(String text) {
-    if (text.length() > MAX_LENGTH) {
+    if (text.length() > AddressSyntax.MAX_LENGTH) {
       return Optional.empty();
     }
     try {

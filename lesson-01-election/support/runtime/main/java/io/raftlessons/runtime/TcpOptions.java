@@ -46,8 +46,9 @@ public record TcpOptions(
       check(
           !bindHost.equals("0.0.0.0") && !bindHost.equals("::"),
           "advertisedAddress must be set if bindHost means all addresses (0.0.0.0 or ::)");
-    } else {
-      Address.parse(advertisedAddress);
+    } else if (Address.of(advertisedAddress).isEmpty()) {
+      throw new IllegalArgumentException(
+          "advertisedAddress is " + Address.refusal(advertisedAddress));
     }
     check(bindPort >= 0 && bindPort <= 65535, "bindPort must be between 0 and 65535");
     check(

@@ -38,6 +38,7 @@ public final class ClusterConfig {
         Settings.STOP_TIMEOUT.name(),
         new StopLimits(get(Settings.ELECTION_TIMEOUT)).total().toSeconds() + "s");
     checkTimes();
+    checkBindAddress();
     checkAdvertisedAddress();
     checkCredentials();
     checkTls();
@@ -276,7 +277,40 @@ public final class ClusterConfig {
     }
   }
 
+  /**
+   * Checks the addresses in a setting. Call this only where they are needed, because a process must
+   * run in spite of an address that it does not use.
+   *
+   * @throws ConfigException if no connection can be made to one of the addresses
+   */
+  public void requireUsable(Setting<String> addresses) {
+    Optional<String> problem = AddressSettings.problem(addresses, get(addresses));
+    if (problem.isPresent()) {
+      throw new ConfigException(
+          "%s (%s) is '%s': %s"
+              .formatted(addresses.name(), addresses.variable(), text(addresses), problem.get()));
+    }
+  }
+
+  /**
+   * Checks the URL of the store like {@link #requireUsable}, if snapshots go there. Call this only
+   * for a new node: a node with data serves its clients even if its uploads fail.
+   */
+  public void requireUsableStore() {
+    if (snapshotDestination().isPresent()) {
+      requireUsable(Settings.S3_ENDPOINT_URL);
+    }
+  }
+
+  private void checkBindAddress() {
+    // A listener can bind to any name that the system resolves, also to one with an underscore.
+    if (bindAddress().contains(":")) {
+      requireUsable(Settings.BIND_ADDRESS);
+    }
+  }
+
   private void checkAdvertisedAddress() {
+    requireUsable(Settings.ADVERTISED_ADDRESS);
     String address = get(Settings.ADVERTISED_ADDRESS);
     // Version 0.5 accepts other spellings of these addresses, so the transport only warns of them.
     if (address.equals("0.0.0.0") || address.equals("::")) {

@@ -128,12 +128,13 @@ public final class ConfigLoader {
     String value = type.isPath() ? path(setting, typed, origin) : type.plain(typed);
     if (!type.accepts().test(value)) {
       throw new ConfigException(
-          "%s: %s is '%s', but it must be %s"
+          "%s: %s is '%s', but it must be %s%s"
               .formatted(
                   origin,
                   setting.name(),
                   setting.secret() ? "(not shown)" : Ascii.truncate(typed, MAX_SHOWN, "..."),
-                  type.describe()));
+                  type.describe(),
+                  AddressSettings.problem(setting, value).map(why -> " (" + why + ")").orElse("")));
     }
     values.put(setting.name(), value);
   }

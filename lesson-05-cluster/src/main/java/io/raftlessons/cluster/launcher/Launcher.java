@@ -18,14 +18,17 @@ import io.raftlessons.cluster.node.NodeMain;
 import io.raftlessons.cluster.node.StoppedNode;
 import io.raftlessons.cluster.s3.EmbeddedS3;
 import io.raftlessons.runtime.Address;
+import io.raftlessons.runtime.AddressSyntax;
 import io.raftlessons.runtime.Reasons;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.URLEncoder;
+import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Collection;
@@ -467,10 +470,25 @@ final class Launcher implements AutoCloseable {
 
   /** Returns the URL at which this machine reaches the admin port of a node. */
   private URI admin(int node) {
-    String bound = config.bindAddress();
-    String host = Address.isWildcard(bound) ? "127.0.0.1" : Address.withBrackets(bound);
     String scheme = config.tls().isPresent() ? "https://" : "http://";
-    return URI.create(scheme + host + ":" + config.port(node, Listener.ADMIN));
+    return URI.create(
+        scheme + hostOfUrl(config.bindAddress()) + ":" + config.port(node, Listener.ADMIN));
+  }
+
+  /**
+   * Returns a bind address in a form that a URL may contain. A URL cannot contain {@code raft_1}.
+   */
+  static String hostOfUrl(String bound) {
+    if (Address.isWildcard(bound)) {
+      return "127.0.0.1";
+    } else if (AddressSyntax.hostProblem(bound).isEmpty()) {
+      return Address.withBrackets(bound);
+    }
+    try {
+      return Address.withBrackets(InetAddress.getByName(bound).getHostAddress());
+    } catch (UnknownHostException e) {
+      throw new CommandException("cannot resolve bind-address " + bound + ": " + e, e);
+    }
   }
 
   private void requireAlive(LocalNode node) {

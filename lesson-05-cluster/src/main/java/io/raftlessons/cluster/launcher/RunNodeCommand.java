@@ -95,7 +95,11 @@ final class RunNodeCommand extends BaseCommand {
       CreationClaim claim,
       StartProgress progress)
       throws IOException, InterruptedException {
+    if (!directory.hasCluster() || directory.isJoining()) {
+      config.requireUsable(Settings.METADATA_ADDRESSES);
+    }
     if (!directory.hasCluster()) {
+      config.requireUsableStore();
       progress.begin("looking for its cluster at " + String.join(", ", config.metadataAddresses()));
       ClusterIdentity found = new ClusterSearch(config, calls, claim).findOrCreate();
       if (!found.bootstrapped()) {

@@ -6,6 +6,7 @@ import io.raftlessons.cluster.admin.ClusterView;
 import io.raftlessons.cluster.admin.MemberList;
 import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.LocalFiles;
+import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.config.StopLimits;
 import io.raftlessons.cluster.control.ControlClient;
 import io.raftlessons.cluster.http.AdminHttp;
@@ -73,6 +74,7 @@ final class RunningCluster {
 
   /** Returns the launcher; empty if the cluster runs on other machines. */
   Optional<ControlClient> launcher() {
+    config.requireUsable(Settings.ADMIN);
     return config.adminUrls().isEmpty()
         ? Optional.of(control(new ClusterDirectory(config.dataDirectory())))
         : Optional.empty();

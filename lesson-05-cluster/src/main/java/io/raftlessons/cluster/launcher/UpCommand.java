@@ -75,6 +75,7 @@ final class UpCommand extends BaseCommand {
       ReachablePorts.warning(config).ifPresent(text -> out().println("warning: " + text));
       warnOfSettings();
       if (!directory().hasCluster()) {
+        config.requireUsableStore();
         new UnusedDestinationCheck(config, text -> out().println("warning: " + text))
             .run(directory());
       }

@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.services.invoker;
 
 import io.raftlessons.cluster.services.ServiceCallException;
+import io.raftlessons.runtime.AddressSyntax;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -35,14 +36,14 @@ final class ServiceUri {
     try {
       uri = new URI(withoutUnderscores(text.strip()));
     } catch (URISyntaxException e) {
-      throw refused("the uri is invalid: " + e.getReason());
+      throw refused("the uri is invalid: " + e.getReason() + hostProblem(text));
     }
     String scheme = uri.getScheme() == null ? "" : uri.getScheme().toLowerCase(Locale.ROOT);
     if (!scheme.equals("http") && !scheme.equals("https")) {
       throw refused("the uri must be like http://host:port/path or https://host:port/path");
     }
     if (uri.getHost() == null || uri.getUserInfo() != null) {
-      throw refused("the uri must have a host and no user name");
+      throw refused("the uri must have a host and no user name" + hostProblem(text));
     }
     if (uri.getQuery() != null || uri.getFragment() != null) {
       throw refused("the uri must end with the path");
@@ -58,6 +59,13 @@ final class ServiceUri {
           "TLS does not allow the underscore in " + host + ". Give the host another name");
     }
     return scheme + "://" + host + ":" + port + path;
+  }
+
+  /** Returns the fault of the host or the port in parentheses, or "" if they have none. */
+  private static String hostProblem(String uri) {
+    return AddressSyntax.urlProblem(withoutUnderscores(uri.strip()))
+        .map(problem -> " (" + problem + ")")
+        .orElse("");
   }
 
   /** Returns the host of a URI without a user name, or "" if the text has no host. */
