@@ -6,6 +6,7 @@ import io.raftlessons.cluster.config.Settings;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Optional;
 import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
@@ -136,6 +137,23 @@ record S3Config(
         .useSystemPropertyValues(mayBeUsed)
         .useEnvironmentVariableValues(mayBeUsed)
         .build();
+  }
+
+  /**
+   * Returns whether requests go through a proxy, for the message of a failure. Applies the SDK's
+   * rules to the SDK's settings, because the SDK does not report the route of a request.
+   */
+  String route() {
+    ProxyConfiguration proxy = proxy();
+    String store = String.valueOf(endpoint.getHost()).toLowerCase(Locale.ROOT);
+    if (proxy.host() == null
+        || proxy.port() <= 0
+        || proxy.nonProxyHosts().stream().anyMatch(store::matches)) {
+      return "without a proxy";
+    }
+    // A user may have written a name and a password into http.proxyHost.
+    String host = proxy.host().substring(proxy.host().lastIndexOf('@') + 1);
+    return "through the proxy " + host + ":" + proxy.port();
   }
 
   private static boolean isOnThisMachine(URI endpoint) {

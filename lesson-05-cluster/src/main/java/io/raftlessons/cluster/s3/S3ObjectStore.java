@@ -1,5 +1,8 @@
 package io.raftlessons.cluster.s3;
 
+import io.raftlessons.cluster.config.Settings;
+import io.raftlessons.runtime.AddressSyntax;
+import io.raftlessons.runtime.CertificateProblem;
 import io.raftlessons.runtime.Reasons;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -47,6 +50,9 @@ public final class S3ObjectStore implements ObjectStore {
   private @Nullable S3Client client;
   private boolean closed;
 
+  /** Whether the client uses a proxy, in words; "" until the client is created. */
+  private volatile String route = "";
+
   public S3ObjectStore(S3Config config) {
     this.config = config;
   }
@@ -62,8 +68,16 @@ public final class S3ObjectStore implements ObjectStore {
         return client;
       }
     }
+    Optional<String> problem = AddressSyntax.urlProblem(config.endpoint().toString());
+    if (problem.isPresent()) {
+      throw new ObjectStoreException(
+          "cannot connect to %s: %s. Correct %s"
+              .formatted(this, problem.get(), Settings.S3_ENDPOINT_URL.name()),
+          null);
+    }
     S3Client created;
     try {
+      route = config.route();
       created = config.connect();
     } catch (IllegalArgumentException | SdkClientException e) {
       // The SDK reads the user's files even if all of their settings are overridden.
@@ -268,11 +282,12 @@ public final class S3ObjectStore implements ObjectStore {
   private ObjectStoreException translate(String key, S3Exception e) {
     int status = e.statusCode();
     String message =
-        String.format(Locale.ROOT, "%s in %s: %d %s", key, config.location(), status, reason(e));
+        String.format(
+            Locale.ROOT, "%s in %s (%s): %d %s", key, config.location(), route, status, reason(e));
     if (e instanceof NoSuchBucketException) {
       return new ObjectStoreException(
-          "there is no bucket %s (%s): create it, or configure another one"
-              .formatted(config.bucket(), config.location()),
+          "there is no bucket %s (%s, %s): create it, or configure another one"
+              .formatted(config.bucket(), config.location(), route),
           e);
     }
     return switch (status) {
@@ -323,8 +338,15 @@ public final class S3ObjectStore implements ObjectStore {
   }
 
   private ObjectStoreException unavailable(String key, Exception e) {
+    String advice = CertificateProblem.of(e).map(S3ObjectStore::advice).orElse("");
     return new ObjectStoreException.Unavailable(
-        "no answer about " + key + " from " + this + ": " + Reasons.of(e), e);
+        "no answer about %s from %s (%s): %s%s".formatted(key, this, route, Reasons.of(e), advice),
+        e);
+  }
+
+  private static String advice(CertificateProblem problem) {
+    String trust = ": name that CA with -Djavax.net.ssl.trustStore=FILE in jvm-options";
+    return ". " + problem.advice() + (problem.isAboutTrust() ? trust : "");
   }
 
   @Override

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -180,7 +181,35 @@ class S3ObjectStoreTest {
     assertThatExceptionOfType(ObjectStoreException.Unavailable.class)
         .isThrownBy(() -> objects.list(""))
         .withMessageContaining("from s3://bucket at http://127.0.0.1:")
+        .withMessageContaining("(without a proxy)")
         .withMessageNotContaining(USER.secretAccessKey());
+  }
+
+  /** The server of this test is the proxy, so the name of the store is never looked up. */
+  @Test
+  void failureNamesTheProxyWithoutItsPassword() {
+    serve(request -> request.sendResponseHeaders(403, -1));
+    String port = Integer.toString(server.getAddress().getPort());
+    URI endpoint = URI.create("http://store.invalid");
+    Properties original = System.getProperties();
+    System.setProperties((Properties) original.clone());
+    System.setProperty("http.proxyHost", "127.0.0.1");
+    System.setProperty("http.proxyPort", port);
+    System.setProperty("http.proxyUser", "somebody");
+    System.setProperty("http.proxyPassword", "password-of-the-proxy");
+    S3Config config =
+        new S3Config(
+            endpoint, "us-east-1", "bucket", Optional.of(USER), false, S3Config.STALL_TIMEOUT);
+    try (S3ObjectStore behindProxy = new S3ObjectStore(config)) {
+      assertThatExceptionOfType(ObjectStoreException.class)
+          .isThrownBy(() -> behindProxy.delete("key"))
+          .withMessageContaining("(through the proxy 127.0.0.1:" + port + "): 403")
+          .withMessageNotContaining("password-of-the-proxy");
+      System.setProperty("http.nonProxyHosts", "*.invalid");
+      assertThat(config.route()).isEqualTo("without a proxy");
+    } finally {
+      System.setProperties(original);
+    }
   }
 
   /** The server accepts connections but never answers. */
