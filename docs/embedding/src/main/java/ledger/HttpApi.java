@@ -97,7 +97,7 @@ final class HttpApi implements HttpHandler {
       String advice = "\nThe change may still take effect. Send the same request again.";
       Throwable failure = Objects.requireNonNullElse(e.getCause(), e);
       Throwable deeper = failure.getCause();
-      String cause = failure + (deeper == null ? "" : ": " + deeper.getMessage());
+      String cause = failure + (deeper == null ? "" : ": " + deeper);
       return new Answer(503, cause + (isWrite ? advice : ""));
     }
   }

@@ -420,6 +420,21 @@ public final class Raft extends AbstractMembershipNode implements Closeable {
    * yet, the leader appends empty entries, at most a million. If the snapshot is further ahead,
    * start a new group with {@link SnapshotBootstrap}.
    *
+   * <p><b>Try the content on a new state machine first.</b> No state machine reads it before it is
+   * committed. A content that the machines cannot read stops each server, also after a restart.
+   *
+   * <pre>{@code
+   * try (InputStream content = Files.newInputStream(backup)) {
+   *   new MyMachine().restore(content);
+   * }
+   * }</pre>
+   *
+   * <p>If a group has stopped this way, delete no file. Start all servers with a version of the
+   * program that can read the content. If no version can, start all of them with a state machine
+   * whose {@code restore} reads the same intact backup in place of that content. On each server,
+   * wait for a linearizable read and then for {@link #snapshot}. Then go back to the usual program.
+   * The manual has the code, in docs/embed/backups.md.
+   *
    * @param meta contains the index, size and checksum of the snapshot. Its other fields are ignored
    * @param state the content of the snapshot. A thread of this server reads it until the future is
    *     complete, and then the caller closes it

@@ -11,6 +11,7 @@ import io.raftlessons.runtime.UnknownFormatException;
 import io.raftlessons.wire.HardState;
 import io.raftlessons.wire.SnapshotMeta;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -46,9 +47,17 @@ record Restart(Optional<SnapshotMeta> snapshot, List<PassedOver> passedOver) {
     return find(
         store,
         meta -> cursor.includes(meta.getIndex(), meta.getTerm()),
-        (meta, source) ->
-            cursor.restore(
-                meta.getIndex(), meta.getTerm(), machine -> machine.restore(source.stream())));
+        (meta, source) -> restore(cursor, meta, source.stream()));
+  }
+
+  private static void restore(MachineCursor cursor, SnapshotMeta meta, InputStream content)
+      throws IOException {
+    try {
+      cursor.restore(meta.getIndex(), meta.getTerm(), machine -> machine.restore(content));
+    } catch (Throwable e) {
+      new UnreadableSnapshot(meta, e).throwInSameClass();
+      throw e;
+    }
   }
 
   /** Finds the newest undamaged snapshot without restoring its state. */

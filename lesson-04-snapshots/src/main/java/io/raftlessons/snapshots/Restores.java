@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * this class does.
  */
 final class Restores implements Part, LogListener {
+  /** The end of the id of each snapshot that a restore has created. */
+  static final String ID_SUFFIX = "-restored";
+
   /** How many empty entries may be appended to reach the index of the snapshot. */
   static final long MOST_BURNED = 1_000_000;
 
@@ -160,7 +163,7 @@ final class Restores implements Part, LogListener {
     long last = log.lastIndex() + burn + parts;
     SnapshotMeta meta =
         SnapshotMeta.newBuilder()
-            .setId(step.currentTerm() + "-" + last + "-restored")
+            .setId(step.currentTerm() + "-" + last + ID_SUFFIX)
             .setIndex(last)
             .setTerm(step.currentTerm())
             .setConfiguration(history.latest())

@@ -207,6 +207,12 @@ final class SnapshotIo {
       public void into(StateMachine machine) throws IOException {
         try {
           machine.restore(MachineStreams.input(content, server));
+        } catch (Throwable e) {
+          // A shutdown also ends the stream, and then nothing is wrong with the snapshot.
+          if (!server.isShutDown()) {
+            new UnreadableSnapshot(source.meta(), e).throwAsFailure();
+          }
+          throw e;
         } finally {
           discard();
         }

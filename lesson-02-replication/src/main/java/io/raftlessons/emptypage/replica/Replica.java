@@ -97,7 +97,7 @@ public final class Replica<M extends StateMachine> {
     raft = newRaft.start(me, FIRST_SERVERS, disk.saved(), snapshot, new RaftOutside());
     machine = newMachine.apply(this);
     if (snapshot.index() > 0) {
-      machine.restore(snapshot.state());
+      restoreMachine(snapshot);
     }
     runLaterCalls();
   }
@@ -273,6 +273,18 @@ public final class Replica<M extends StateMachine> {
     return "{" + String.join(", ", fields) + "}";
   }
 
+  private void restoreMachine(Snapshot snapshot) {
+    try {
+      machine.restore(snapshot.state());
+    } catch (RuntimeException e) {
+      // The machine knows only a text, so its exception does not name the snapshot.
+      String problem = "s" + me + " cannot read the snapshot at index " + snapshot.index();
+      String advice = ". Keep its files, and run it with the classes that wrote the snapshot";
+      e.addSuppressed(new IllegalStateException(problem + advice));
+      throw e;
+    }
+  }
+
   /** Infers the role, because Raft's interface only says whether the server leads. */
   private String role() {
     if (isLeader()) {
@@ -328,7 +340,7 @@ public final class Replica<M extends StateMachine> {
     public void restore(Snapshot snapshot) {
       lastApplied = snapshot.index();
       voters = snapshot.voters();
-      laterCalls.add(() -> machine.restore(snapshot.state()));
+      laterCalls.add(() -> restoreMachine(snapshot));
     }
 
     @Override

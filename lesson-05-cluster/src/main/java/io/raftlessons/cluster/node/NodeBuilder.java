@@ -169,7 +169,7 @@ public final class NodeBuilder {
       try (SnapshotSource source = snapshots.open(snapshot.getId());
           InputStream in = source.stream()) {
         values = ClusterMachine.countValues(in);
-      } catch (IOException e) {
+      } catch (IOException | RuntimeException e) {
         continue; // Raft reports the damage, and starts from an older snapshot or the log.
       }
       capacity.requireRoom(snapshot.getSize() + VALUE_BYTES * values);

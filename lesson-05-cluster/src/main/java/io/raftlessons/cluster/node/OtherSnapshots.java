@@ -12,7 +12,9 @@ import io.raftlessons.cluster.state.ClusterMachine;
 import io.raftlessons.cluster.state.ClusterMachine.Content;
 import io.raftlessons.runtime.Reasons;
 import io.raftlessons.snapshots.MetaJson;
+import io.raftlessons.wire.SnapshotMeta;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -67,24 +69,35 @@ record OtherSnapshots(
         FileChannel.open(
             Files.createTempFile(scratch, "snapshot", ".tmp"), READ, WRITE, DELETE_ON_CLOSE)) {
       OutputStream out = Channels.newOutputStream(file);
-      long[] size = {0};
+      SnapshotMeta[] meta = {SnapshotMeta.getDefaultInstance()};
       client.readSnapshot(
           OperatorClient.NEWEST,
           piece -> {
             if (piece.hasMeta()) {
-              size[0] = sizeIn(piece.getMeta().toByteArray(), from);
+              meta[0] = decode(piece.getMeta().toByteArray(), from);
             }
             piece.getData().writeTo(out);
-            progress.accept(new Progress(file.position(), size[0]));
+            progress.accept(new Progress(file.position(), meta[0].getSize()));
           });
       file.position(0);
-      return parser.read(Channels.newInputStream(file));
+      return parse(meta[0], Channels.newInputStream(file));
     }
   }
 
-  private static long sizeIn(byte[] meta, String from) throws IOException {
+  private Content parse(SnapshotMeta meta, InputStream content) throws IOException {
     try {
-      return MetaJson.decode(from, meta).getSize();
+      return parser.read(content);
+    } catch (IOException | RuntimeException e) {
+      throw new IOException(
+          "snapshot %s at index %s is unreadable: %s. If its node runs a newer version, upgrade this node"
+              .formatted(meta.getId(), meta.getIndex(), Reasons.of(e)),
+          e);
+    }
+  }
+
+  private static SnapshotMeta decode(byte[] meta, String from) throws IOException {
+    try {
+      return MetaJson.decode(from, meta);
     } catch (MetaJson.BrokenException e) {
       throw new IOException("the metadata of the snapshot is damaged: " + Reasons.of(e), e);
     }

@@ -89,7 +89,8 @@ class OtherSnapshotsTest {
     OtherSnapshots others =
         new OtherSnapshots(7, member -> "127.0.0.1:1", calls, scratch, ClusterMachine::read);
     assertThatThrownBy(() -> others.newest("node-2", progress -> {}).join())
-        .hasRootCauseInstanceOf(IOException.class);
+        .hasRootCauseInstanceOf(IOException.class)
+        .hasMessageContainingAll("at index", "upgrade this node");
     assertThat(calls.checks).isEqualTo(2);
     assertThat(files()).isEmpty();
   }
