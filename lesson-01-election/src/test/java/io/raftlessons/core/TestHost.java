@@ -4,16 +4,21 @@ import io.raftlessons.runtime.Disk;
 import io.raftlessons.runtime.EventLoop;
 import io.raftlessons.runtime.Host;
 import io.raftlessons.runtime.Transport;
+import io.raftlessons.runtime.Transport.Identity;
 import io.raftlessons.sim.FreshStrings;
 import io.raftlessons.wire.Envelope;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
@@ -159,6 +164,13 @@ public abstract class TestHost implements Host {
   /** The conditions that this host's transport sets for its server. */
   public Transport.Demands demands = Transport.Demands.NONE;
 
+  /** The id of the disk that the server has named to its transport; 0 if it has named none. */
+  public long storage;
+
+  /** Returns who answers at an address. */
+  public Function<String, CompletableFuture<Optional<Identity>>> identities =
+      address -> CompletableFuture.completedFuture(Optional.empty());
+
   @Override
   public final Transport transport() {
     return new Transport() {
@@ -170,6 +182,17 @@ public abstract class TestHost implements Host {
       @Override
       public void handle(Consumer<Envelope> newHandler) {
         handler = newHandler;
+      }
+
+      @Override
+      public void storage(long id) {
+        storage = id;
+      }
+
+      @Override
+      public CompletableFuture<Optional<Identity>> identify(
+          String id, String address, Duration limit) {
+        return identities.apply(address);
       }
 
       @Override

@@ -13,6 +13,7 @@ import io.raftlessons.membership.MembershipEffect.TransferFailed;
 import io.raftlessons.replication.PeerListener;
 import io.raftlessons.replication.RaftLog;
 import io.raftlessons.replication.Replication;
+import io.raftlessons.runtime.Transport;
 import io.raftlessons.wire.Configuration;
 import io.raftlessons.wire.Entry;
 import io.raftlessons.wire.Envelope;
@@ -51,6 +52,7 @@ public abstract class AbstractMembership implements Membership, PeerListener {
   private final HardState stored;
   private final GroupIdentityCheck groups;
   private final DiskIdentityCheck disks;
+  private final MoveCheck moves;
   private final DiskRefusals refusals;
   private final DiskRecorder recorder;
   private final FollowerContactMonitor contacts;
@@ -74,7 +76,8 @@ public abstract class AbstractMembership implements Membership, PeerListener {
     refusals = new DiskRefusals(config);
     recorder = new DiskRecorder(config, stored, disks);
     contacts = new FollowerContactMonitor(config);
-    changes = new ConfigurationChanges(log, history, transfer, replication, disks, this);
+    moves = new MoveCheck(config, disks, refusals);
+    changes = new ConfigurationChanges(log, history, transfer, replication, disks, moves, this);
     groups = new GroupIdentityCheck(stored, history, replication, this::memberOfOtherGroup);
   }
 
@@ -190,6 +193,16 @@ public abstract class AbstractMembership implements Membership, PeerListener {
    * both {@code history.votes(id)} and {@code history.mayCampaign(id)}.
    */
   protected abstract void onTimeoutNow(Step step, String from);
+
+  /**
+   * Lets this server and its peers find out who answers at an address; see {@link MoveCheck}.
+   *
+   * @param wakeUp starts a step of the raft loop; may be called on any thread
+   */
+  final void checkMovesWith(Transport transport, Runnable wakeUp) {
+    transport.storage(stored.getStorage());
+    moves.connect(transport, wakeUp);
+  }
 
   @Override
   public Set<BodyCase> handles() {

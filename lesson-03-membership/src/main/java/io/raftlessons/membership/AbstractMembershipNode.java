@@ -72,6 +72,10 @@ public abstract class AbstractMembershipNode extends AbstractReplicationNode {
     transport = host.transport();
     transport.leadership(() -> state() == Role.LEADER);
     transport.members(configuration.latest());
+    if (parts.membership() instanceof AbstractMembership membership) {
+      // A server refuses the wake-up only if it has stopped, or has many steps to run anyway.
+      membership.checkMovesWith(transport, () -> replica.call(step -> {}, notQueued -> {}));
+    }
     observers = new Observers(host.callbacks(), configuration.latest());
     replica.on(ConfigurationChanged.class, this::configurationChanged);
     replica.on(
@@ -151,6 +155,11 @@ public abstract class AbstractMembershipNode extends AbstractReplicationNode {
    * Makes a server a voter. A new server or a nonvoter first gets the log, and then its vote when
    * it has caught up (thesis 4.2.1). If the server is a voter already, only its address changes. If
    * nothing has to change, the answer is only what this leader believes; see {@link ChangeResult}.
+   *
+   * <p>Before it changes the address of a member, the leader asks who answers there. The call fails
+   * with INVALID and changes nothing if that is another server with the member's id: one with
+   * another disk, or a second process while the member runs. If nobody answers, the address
+   * changes. So start a new server before you add it.
    *
    * @param prevIndex the log index of the configuration on which the caller bases the change. If it
    *     is not the newest one, the call fails with CONFLICT. 0 accepts any configuration. This is

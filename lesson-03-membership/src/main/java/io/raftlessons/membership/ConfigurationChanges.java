@@ -10,6 +10,7 @@ import io.raftlessons.replication.RaftLog;
 import io.raftlessons.replication.Replication;
 import io.raftlessons.wire.Configuration;
 import io.raftlessons.wire.Entry;
+import io.raftlessons.wire.Server;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -40,6 +41,7 @@ final class ConfigurationChanges {
   private final Transfer transfer;
   private final Replication replication;
   private final DiskIdentityCheck disks;
+  private final MoveCheck moves;
   private final AbstractMembership rules;
 
   private final List<Request> waiting = new ArrayList<>();
@@ -55,12 +57,14 @@ final class ConfigurationChanges {
       Transfer transfer,
       Replication replication,
       DiskIdentityCheck disks,
+      MoveCheck moves,
       AbstractMembership rules) {
     this.log = log;
     this.history = history;
     this.transfer = transfer;
     this.replication = replication;
     this.disks = disks;
+    this.moves = moves;
     this.rules = rules;
   }
 
@@ -93,7 +97,7 @@ final class ConfigurationChanges {
     return inLog != null;
   }
 
-  /** Makes a change. Returns false if there is no room for it in the log yet. */
+  /** Makes a change. Returns false if it must wait for room in the log or for its check. */
   private boolean make(Step step, Request request) {
     Change change = request.change();
     Configuration next = change.applyTo(history.latest());
@@ -114,9 +118,30 @@ final class ConfigurationChanges {
     } else if (problem.isPresent()) {
       fail(step, request, Reason.INVALID, change.describe() + ": " + problem.get());
     } else {
-      return append(step, request, next);
+      return checkAndAppend(step, request, next);
     }
     return true;
+  }
+
+  /** Appends a change, unless it gives a member the address of another server with its id. */
+  private boolean checkAndAppend(Step step, Request request, Configuration next) {
+    Change change = request.change();
+    Server before = Configurations.find(history.latest(), change.id());
+    Server after = Configurations.find(next, change.id());
+    if (before == null || after == null || before.getAddress().equals(after.getAddress())) {
+      return append(step, request, next);
+    }
+    MoveCheck.Move move =
+        moves.of(step, request.id(), before, after.getAddress(), request.deadline());
+    if (!move.isChecked()) {
+      return false;
+    }
+    Optional<String> refusal = move.refusal();
+    if (refusal.isPresent()) {
+      fail(step, request, Reason.INVALID, change.describe() + ": " + refusal.get());
+      return true;
+    }
+    return append(step, request, next);
   }
 
   private void nothingToLog(Step step, Request request) {

@@ -147,11 +147,7 @@ final class DiskIdentityCheck {
   Optional<String> refuse(Envelope message, Server recorded, boolean ofThisTerm) {
     latestLife.put(message.getFrom(), message.getLife());
     Known before = known.get(message.getFrom());
-    long expected = recorded.getStorage();
-    if (expected == 0 && before != null && before.answered()) {
-      expected =
-          before.storage(); // the leader assumes that the acknowledged entries are on this disk
-    }
+    long expected = expectedDisk(recorded);
     if (expected != 0 && expected != message.getStorage()) {
       // A request is answered normally: its sender may have joined again, and this server may not
       // know it yet.
@@ -182,6 +178,21 @@ final class DiskIdentityCheck {
       known.put(message.getFrom(), before.heard(message, ofThisTerm));
     }
     return Optional.empty();
+  }
+
+  /**
+   * Returns the id of the disk from which a member must answer; 0 if any disk is accepted.
+   *
+   * @param recorded the member's data in the newest configuration
+   */
+  long expectedDisk(Server recorded) {
+    Known before = known.get(recorded.getId());
+    long expected = recorded.getStorage();
+    if (expected == 0 && before != null && before.answered()) {
+      // The leader assumes that the acknowledged entries are on this disk.
+      expected = before.storage();
+    }
+    return expected;
   }
 
   /**

@@ -83,6 +83,11 @@ final class DiskRefusals {
     }
   }
 
+  /** Returns whether this leader has refused the latest message of a member. */
+  boolean suspects(String member) {
+    return suspicions.containsKey(member);
+  }
+
   /** Returns a refusal of the disk and the start from which a message was sent. */
   static StorageRefused.Builder refusalOf(Envelope message) {
     return StorageRefused.newBuilder().setStorage(message.getStorage()).setLife(message.getLife());

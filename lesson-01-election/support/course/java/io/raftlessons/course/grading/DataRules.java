@@ -28,6 +28,7 @@ final class DataRules {
           "LogIsBounded",
           "EverybodyIsTold",
           "DiskRefused",
+          "NoMemberDisplaced",
           "OnlyRaftExceptions",
           "OnlyKnownExceptions");
 

@@ -50,9 +50,9 @@ final class GrpcIncoming extends ServerCall.Listener<Frame> implements StreamLay
   }
 
   @Override
-  public void accept(long process) {
+  public void accept(long process, FrameAck first) {
     call.sendHeaders(GrpcHeaders.answer(process));
-    call.sendMessage(ACCEPTED);
+    call.sendMessage(first);
     call.request(2);
   }
 

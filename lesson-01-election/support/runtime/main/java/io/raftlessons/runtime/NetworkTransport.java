@@ -4,6 +4,7 @@ import io.raftlessons.runtime.StreamHeader.Lane;
 import io.raftlessons.wire.Configuration;
 import io.raftlessons.wire.Envelope;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -12,6 +13,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
@@ -203,6 +205,24 @@ public abstract class NetworkTransport implements Transport {
   @Override
   public void leadership(BooleanSupplier isLeader) {
     addresses.setLeadership(isLeader);
+  }
+
+  @Override
+  public void storage(long id) {
+    service.setStorage(id);
+  }
+
+  /** {@inheritDoc} This transport waits for at most {@code aliveTimeout}. */
+  @Override
+  public CompletableFuture<Optional<Identity>> identify(String id, String address, Duration limit) {
+    Optional<Address> target = Address.of(address);
+    if (target.isEmpty() || !started || closed) {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+    // A new stream replaces the open one of its lane, and the control lane is usually idle.
+    AddressProbe probe = new AddressProbe(layer, target.get(), hello(id, Lane.CONTROL));
+    Duration wait = limit.compareTo(options.aliveTimeout()) < 0 ? limit : options.aliveTimeout();
+    return probe.start(resolver, wait);
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.raftlessons.runtime;
 import io.raftlessons.runtime.StreamLayer.Incoming;
 import io.raftlessons.wire.Envelope;
 import io.raftlessons.wire.Frame;
+import io.raftlessons.wire.FrameAck;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -68,6 +69,9 @@ final class PeerService {
 
   private VersionLimit versionLimit = VersionLimit.NONE;
 
+  /** The id of this server's disk; 0 until the server has named it. */
+  private volatile long storage;
+
   private final AtomicLong refused = new AtomicLong();
   private final AtomicLong misdirected = new AtomicLong();
   private final RareEvent misdirection = new RareEvent();
@@ -129,6 +133,11 @@ final class PeerService {
           start(thread);
           new ArrayList<>(streams.values()).forEach(stream -> stream.call.sendKeepAlive());
         });
+  }
+
+  /** Sets the disk id that the senders of new streams receive. May be called from any thread. */
+  void setStorage(long id) {
+    storage = id;
   }
 
   /** Refuses streams of earlier versions, and closes those that are open. */
@@ -216,7 +225,7 @@ final class PeerService {
           optionsName);
     }
     learned.accept(from, hello.address());
-    call.accept(process);
+    call.accept(process, FrameAck.newBuilder().setControlLane(true).setStorage(storage).build());
     return stream;
   }
 
@@ -246,9 +255,19 @@ final class PeerService {
       return "this is server " + options.localId() + ", not " + hello.to();
     }
     if (hello.from().equals(options.localId())) {
-      return "the id " + hello.from() + " already belongs to the server that was called";
+      return hello.process() == process
+          ? "server " + hello.from() + " has called itself"
+          : idOfCaller(hello.from());
     }
     return null;
+  }
+
+  /**
+   * Returns why a process refuses another process with its own id. {@link AddressProbe} recognizes
+   * this text, also from earlier versions, so the text must not change.
+   */
+  static String idOfCaller(String id) {
+    return "the id " + id + " already belongs to the server that was called";
   }
 
   /** Returns whether the process that opens a stream can be the peer itself. */
@@ -285,9 +304,11 @@ final class PeerService {
     }
     Copy before = copies.put(from, new Copy(hello.address(), System.nanoTime()));
     if (before == null || !before.isRecent() || !before.address().equals(hello.address())) {
+      // The configuration may name the address of the copy, so either process may be the member.
       LOG.warn(
           "{} refuses a second server {} that says it listens at {}: {} answers at {}."
-              + " The second one probably runs on a copy of its disk: stop it",
+              + " One of the two has a copied id or a copied disk, and must not run. If the real"
+              + " member is the refused one, add it again with its address",
           options.localId(),
           from,
           hello.address(),
@@ -301,9 +322,9 @@ final class PeerService {
                 + from
                 + " answers at "
                 + original.address()
-                + ", and this is another process with its id. If it runs on a copy of the disk of "
-                + from
-                + ", stop it"));
+                + ", and this is another process with its id. One of the two has a copied id or a"
+                + " copied disk, and must not run. If this one is the real member, add it again"
+                + " with its address"));
   }
 
   /**

@@ -47,11 +47,12 @@ interface StreamLayer {
 
   /** The receiving end of a stream. Only the network thread uses it. */
   interface Incoming {
-    /** The first answer on each accepted stream. */
-    FrameAck ACCEPTED = FrameAck.newBuilder().setControlLane(true).build();
-
-    /** Tells the sender that the stream is accepted, and which process accepts it. */
-    void accept(long process);
+    /**
+     * Tells the sender that the stream is accepted, and which process accepts it.
+     *
+     * @param first the first answer on the stream
+     */
+    void accept(long process, FrameAck first);
 
     /** Tells the sender that this server is alive, unless the sender does not read. */
     void sendKeepAlive();

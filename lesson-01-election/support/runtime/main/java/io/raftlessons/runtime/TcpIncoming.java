@@ -80,10 +80,10 @@ final class TcpIncoming implements StreamLayer.Incoming, FramedSocket.Handler {
   }
 
   @Override
-  public void accept(long process) {
+  public void accept(long process, FrameAck first) {
     listener.hasStream(this);
     socket.maxMessageBytes(options.maxFrameBytes());
-    socket.send(answer(process).setAck(ACCEPTED).build());
+    socket.send(answer(process).setAck(first).build());
   }
 
   @Override

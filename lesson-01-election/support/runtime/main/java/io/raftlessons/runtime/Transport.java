@@ -2,10 +2,12 @@ package io.raftlessons.runtime;
 
 import io.raftlessons.wire.Configuration;
 import io.raftlessons.wire.Envelope;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -33,6 +35,14 @@ public interface Transport extends AutoCloseable {
   }
 
   /**
+   * The process that answers under a server's id at some address.
+   *
+   * @param process a number that differs between any two processes; 0 if unknown
+   * @param storage the id of the disk on which the process keeps its state; 0 if unknown
+   */
+  record Identity(long process, long storage) {}
+
+  /**
    * Sends a message to {@code envelope.getTo()}. Drops it if the peer is unknown or unreachable, or
    * if its queue is full.
    */
@@ -57,6 +67,22 @@ public interface Transport extends AutoCloseable {
    * knows that the addresses in its configuration are the newest ones.
    */
   default void leadership(BooleanSupplier isLeader) {}
+
+  /** Receives the id of this server's disk, which {@link #identify} reports to other servers. */
+  default void storage(long id) {}
+
+  /**
+   * Finds out which process answers under an id at an address. Messages to that id keep their
+   * route. A leader calls this method before it changes the address of a member.
+   *
+   * @param limit the longest time to wait for an answer
+   * @return a future that never fails. Its result is empty if no process answers in time, if this
+   *     server itself answers, or if the transport cannot find out
+   */
+  default CompletableFuture<Optional<Identity>> identify(
+      String id, String address, Duration limit) {
+    return CompletableFuture.completedFuture(Optional.empty());
+  }
 
   /** Returns the peers to which no connection can be made, each with its address and the cause. */
   default SortedMap<String, String> unreachable() {

@@ -27,6 +27,7 @@ import io.raftlessons.wire.AppendEntries;
 import io.raftlessons.wire.Entry;
 import io.raftlessons.wire.Envelope;
 import io.raftlessons.wire.Frame;
+import io.raftlessons.wire.FrameAck;
 import io.raftlessons.wire.PeerGrpc;
 import java.lang.management.ManagementFactory;
 import java.util.List;
@@ -208,7 +209,7 @@ class FrameFuzzTest {
   /** A call that ignores everything it is asked to send. */
   private static final class Call implements StreamLayer.Incoming {
     @Override
-    public void accept(long process) {}
+    public void accept(long process, FrameAck first) {}
 
     @Override
     public void sendKeepAlive() {}

@@ -6,11 +6,16 @@ import static org.awaitility.Awaitility.await;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import io.raftlessons.runtime.Transport.Identity;
 import io.raftlessons.wire.Envelope;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -182,12 +187,67 @@ abstract class HandshakeContract extends NetworkFixture {
     String refusal = await().atMost(SOON).until(() -> copy.refusals().get("b"), Objects::nonNull);
     assertThat(refusal)
         .contains("server a answers at " + a.advertisedAddress())
-        .endsWith("If it runs on a copy of the disk of a, stop it");
+        .contains("One of the two has a copied id or a copied disk")
+        .endsWith("If this one is the real member, add it again with its address");
     assertThat(b.copies()).containsExactly(Map.entry("a", copy.advertisedAddress()));
     copy.send(message("a", "b", 1));
     a.send(message("a", "b", 2));
     await().atMost(SOON).until(() -> !received.isEmpty());
     assertThat(received).containsExactly(message("a", "b", 2));
+  }
+
+  @Test
+  void identifyDistinguishesAPeerFromAnotherProcessWithItsId() {
+    NetworkTransport a = start("a");
+    NetworkTransport b = start("b");
+    NetworkTransport copy = start("b");
+    b.storage(7);
+    copy.storage(8);
+    List<Envelope> received = collect(b);
+    connect(a, "b", b);
+
+    Identity real = identify(a, "b", b.advertisedAddress()).orElseThrow();
+    Identity other = identify(a, "b", copy.advertisedAddress()).orElseThrow();
+
+    assertThat(List.of(real.storage(), other.storage())).containsExactly(7L, 8L);
+    assertThat(other.process()).isNotEqualTo(real.process());
+    assertThat(identify(a, "b", "localhost:" + b.port())).contains(real);
+    a.send(message("a", "b", 1));
+    await().atMost(SOON).until(() -> !received.isEmpty());
+    assertThat(stat(a, "peer.b.connects")).isOne();
+    assertThat(warnings()).isEmpty();
+  }
+
+  @Test
+  void identifyFindsAnotherProcessWithTheOwnIdButNotTheCaller() {
+    NetworkTransport a = start("a");
+    assertThat(identify(a, "a", start("a").advertisedAddress())).isPresent();
+    assertThat(identify(a, "a", "localhost:" + a.port())).isEmpty();
+  }
+
+  @Test
+  void identifyFindsNothingWhereNoServerHasTheId() {
+    NetworkTransport a = start("a");
+    NetworkTransport c = start("c");
+    String address = c.advertisedAddress();
+    assertThat(identify(a, "b", address)).isEmpty();
+    c.close();
+    assertThat(identify(a, "c", address)).isEmpty();
+    assertThat(identify(a, "c", "no port")).isEmpty();
+  }
+
+  @Test
+  void identifyGivesUpAtItsLimit() throws IOException {
+    try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+      NetworkTransport a = start(options("a").alive(SOON, SOON.multipliedBy(2)));
+      assertThat(a.identify("b", "127.0.0.1:" + silent.getLocalPort(), Duration.ofMillis(20)))
+          .succeedsWithin(SOON)
+          .isEqualTo(Optional.empty());
+    }
+  }
+
+  private static Optional<Identity> identify(Transport from, String id, String address) {
+    return from.identify(id, address, SOON).join();
   }
 
   @Test

@@ -7,8 +7,11 @@ import io.raftlessons.runtime.EventLoop;
 import io.raftlessons.runtime.Host;
 import io.raftlessons.runtime.Transport;
 import io.raftlessons.wire.Envelope;
+import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -189,6 +192,12 @@ public final class SimHost implements Host {
               this.handler = handler;
             }
           });
+    }
+
+    @Override
+    public CompletableFuture<Optional<Identity>> identify(
+        String id, String address, Duration limit) {
+      return world.identify(address);
     }
 
     @Override

@@ -4,10 +4,15 @@ import io.raftlessons.core.Effects;
 import io.raftlessons.core.RaftCore;
 import io.raftlessons.core.Role;
 import io.raftlessons.core.StepObserver;
+import io.raftlessons.runtime.Transport.Identity;
 import io.raftlessons.wire.Envelope;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -32,6 +37,9 @@ public final class SimWorld {
   /** The largest drift of a clock, in microseconds per second. */
   private static final long MAX_DRIFT_PPM = 1_000;
 
+  /** How long a server waits for a machine to identify itself. */
+  private static final long HANDSHAKE_NANOS = 5_000_000;
+
   private final long seed;
   private final List<String> ids;
   private final Starter starter;
@@ -45,6 +53,10 @@ public final class SimWorld {
   private final @Nullable SimHost[] hosts;
   private final @Nullable RaftCore[] cores;
   private int copies;
+
+  /** The machines that use the id of a server but are not this server, by address. */
+  private final Map<String, Identity> strangers = new TreeMap<>();
+
   private final ReachCounters reach = new ReachCounters();
   private final DecisionFilter decisions = new DecisionFilter();
   private final Timeline timeline = new Timeline(this::crashInDiskOperation);
@@ -284,6 +296,25 @@ public final class SimWorld {
     SimDisk copy = disk(id).copy(timeline, random.split(), new SimDisk.Faults());
     copies++;
     return new SimCopy(this, id, ids.size() - 1 + copies, copy, random);
+  }
+
+  /**
+   * Lets a machine answer at an address when a server asks who is there. Messages go to ids and not
+   * to addresses, so the machine receives none.
+   */
+  public void answerAt(String address, Identity machine) {
+    strangers.put(address, machine);
+  }
+
+  /** Returns the machine that {@link #answerAt} has put at an address; empty if there is none. */
+  CompletableFuture<Optional<Identity>> identify(String address) {
+    Identity machine = strangers.get(address);
+    if (machine == null) {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+    CompletableFuture<Optional<Identity>> answer = new CompletableFuture<>();
+    after(HANDSHAKE_NANOS, () -> answer.complete(Optional.of(machine)));
+    return answer;
   }
 
   private void replaceDisk(String id, SimDisk disk) {

@@ -65,6 +65,13 @@ public final class MembershipScenario implements Scenario {
     ON_ONE_RUNNING
   }
 
+  /** What operators copy by mistake. */
+  private enum Copied {
+    NOTHING,
+    DISKS,
+    IDS
+  }
+
   /** The fraction by which the clocks of the simulation may run too fast or too slow. */
   static final double DRIFT = 0.001;
 
@@ -90,7 +97,7 @@ public final class MembershipScenario implements Scenario {
 
   private final String name;
   private final SimGroup.Factory groups;
-  private final boolean copiedDisks;
+  private final Copied copied;
 
   /** Creates the simulation with the reference parts or with those of a student. */
   public MembershipScenario(
@@ -121,18 +128,25 @@ public final class MembershipScenario implements Scenario {
 
   /** Creates the same simulation with the servers of a later lesson. */
   public MembershipScenario(String name, SimGroup.Factory groups) {
-    this(name, groups, false);
+    this(name, groups, Copied.NOTHING);
   }
 
-  private MembershipScenario(String name, SimGroup.Factory groups, boolean copiedDisks) {
+  private MembershipScenario(String name, SimGroup.Factory groups, Copied copied) {
     this.name = name;
     this.groups = groups;
-    this.copiedDisks = copiedDisks;
+    this.copied = copied;
   }
 
   /** Returns the same simulation with copies of members' disks; see {@link CopiedDisks}. */
   public MembershipScenario withCopiedDisks() {
-    return new MembershipScenario(name + "-copies", groups, true);
+    return new MembershipScenario(name + "-copies", groups, Copied.DISKS);
+  }
+
+  /**
+   * Returns the same simulation with new machines that have members' ids; see {@link CopiedIds}.
+   */
+  public MembershipScenario withCopiedIds() {
+    return new MembershipScenario(name + "-copied-ids", groups, Copied.IDS);
   }
 
   @Override
@@ -163,6 +177,7 @@ public final class MembershipScenario implements Scenario {
     private final Operator operator;
     private final SimGroup group;
     private final @Nullable CopiedDisks copies;
+    private final @Nullable CopiedIds copiedIds;
     private final Map<String, SimMember> members = new TreeMap<>();
 
     /** Servers whose disk was replaced, so that it is not the one that was bootstrapped. */
@@ -217,8 +232,12 @@ public final class MembershipScenario implements Scenario {
               leaseChecks);
       group = groups.create(setting);
       copies =
-          copiedDisks
+          copied == Copied.DISKS
               ? new CopiedDisks(setting, groups, stores, new SimRandom(seed ^ COPIES_SALT))
+              : null;
+      copiedIds =
+          copied == Copied.IDS
+              ? new CopiedIds(setting, operator, this::leader, new SimRandom(seed ^ COPIES_SALT))
               : null;
       all.addAll(group.checks());
       world.mayStop(
@@ -277,6 +296,9 @@ public final class MembershipScenario implements Scenario {
       if (copies != null) {
         copies.begin();
       }
+      if (copiedIds != null) {
+        world.after(0, copiedIds::addRepeatedly);
+      }
       if (lateHandOvers
           && world.fault("TimeoutNow is late by up to " + LATE_HAND_OVER / MILLI + " ms")) {
         world.reach().count("fault: late TimeoutNow");
@@ -290,6 +312,9 @@ public final class MembershipScenario implements Scenario {
       group.stop();
       if (copies != null) {
         copies.stop();
+      }
+      if (copiedIds != null) {
+        copiedIds.stop();
       }
       world.network().detain(BodyCase.TIMEOUT_NOW, 0);
       world.runUntil(nemesis.stop() + (lateHandOvers ? LATE_HAND_OVER : 0));
@@ -315,6 +340,9 @@ public final class MembershipScenario implements Scenario {
       group.end();
       service.checkLinearizability();
       answers.check();
+      if (copiedIds != null) {
+        copiedIds.check();
+      }
       Set<String> voters = MembershipChecks.voters(committed.latest());
       // During a change of the voters, a minority of the old voters may be needed by the new ones.
       if (voters.stream().allMatch(id -> checks.voters(id).equals(voters))) {

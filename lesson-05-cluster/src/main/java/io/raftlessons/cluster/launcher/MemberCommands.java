@@ -150,16 +150,31 @@ final class MemberCommands extends BaseCommand {
     try {
       report(adding.join());
     } catch (CompletionException e) {
+      String why = Reasons.of(requireNonNull(e.getCause()));
+      // The advice below would remove the real member if the new node has copied its name.
+      if (address.isPresent() && isMemberElsewhere(cluster, name, to)) {
+        throw new CommandException(why + ". " + name + " is a member at another address", e);
+      }
       throw new CommandException(
           String.format(
               Locale.ROOT,
               "%s. %s. 'cluster add %d%s' continues, 'cluster remove %d' removes the node",
-              Reasons.of(requireNonNull(e.getCause())),
+              why,
               seen,
               target.node,
               nonvoter ? " --nonvoter" : "",
               target.node),
           e);
+    }
+  }
+
+  /** Returns whether a leader reports a member with this name at another address. */
+  private static boolean isMemberElsewhere(RunningCluster cluster, String name, String address) {
+    try {
+      return cluster.members(Duration.ofSeconds(1)).members().stream()
+          .anyMatch(member -> member.name().equals(name) && !member.address().equals(address));
+    } catch (CommandException noLeader) {
+      return false; // The caller reports the failure of the addition, which says more.
     }
   }
 

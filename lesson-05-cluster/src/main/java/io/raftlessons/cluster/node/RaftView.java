@@ -242,7 +242,7 @@ record RaftView(
     clones.forEach(
         (name, address) ->
             problems.add(
-                "a second process at %s uses the name %s and is refused. It probably runs on a clone of the data of %s: stop it"
+                "a second process at %s uses the name %s and is refused. One of the two has a copied name or cloned data, and must not run. If the real %s is the refused one, add it again with its address"
                     .formatted(address, name, name)));
     refusals.forEach((name, why) -> problems.add("%s refuses this node: %s".formatted(name, why)));
     return problems;

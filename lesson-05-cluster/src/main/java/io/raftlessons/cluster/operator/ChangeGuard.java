@@ -201,7 +201,7 @@ public final class ChangeGuard {
               && !rule.isPromotion()
               && rule.missingVoters(Sets.difference(all, down)).isPresent();
       if (isHopeless || waited >= timeout.toNanos()) {
-        throw refusal(problem.get(), Sets.difference(all, reachable), down);
+        throw refusal(rule, problem.get(), Sets.difference(all, reachable), down);
       }
       // A leader refuses entries while it is overloaded, or while it transfers its leadership.
       if (probe == null || probe.isCompletedExceptionally()) {
@@ -210,8 +210,10 @@ public final class ChangeGuard {
       return Optional.empty();
     }
 
-    private OperatorException refusal(String problem, Set<String> missing, Set<String> down) {
+    private OperatorException refusal(
+        QuorumRule rule, String problem, Set<String> missing, Set<String> down) {
       StringBuilder why = new StringBuilder(problem).append(". ");
+      rule.copiedNameHint().ifPresent(hint -> why.append(hint).append(". "));
       for (String node : missing) {
         why.append(node)
             .append(down.contains(node) ? " does not answer. " : " has not caught up in time. ");

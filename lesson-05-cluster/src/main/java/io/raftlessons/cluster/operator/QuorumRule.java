@@ -119,6 +119,15 @@ final class QuorumRule {
                 left));
   }
 
+  /** Returns a sentence about the likely mistake behind a move; empty for any other change. */
+  Optional<String> copiedNameHint() {
+    return effect == Effect.MOVE
+        ? Optional.of(
+            target
+                + " is already a member at another address. If you are adding a new node, its name is copied: give it a name of its own and a new data directory")
+        : Optional.empty();
+  }
+
   private String condition() {
     return effect == Effect.MOVE ? "if the new address is wrong, " : "";
   }

@@ -7,8 +7,11 @@ import io.raftlessons.runtime.Host;
 import io.raftlessons.runtime.Transport;
 import io.raftlessons.wire.Configuration;
 import io.raftlessons.wire.Envelope;
+import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
@@ -136,6 +139,16 @@ public final class SharedTransport implements Transport {
   @Override
   public void leadership(BooleanSupplier isLeader) {
     transport.leadership(isLeader);
+  }
+
+  @Override
+  public void storage(long id) {
+    transport.storage(id);
+  }
+
+  @Override
+  public CompletableFuture<Optional<Identity>> identify(String id, String address, Duration limit) {
+    return transport.identify(id, address, limit);
   }
 
   @Override

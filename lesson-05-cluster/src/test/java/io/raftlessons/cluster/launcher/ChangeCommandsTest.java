@@ -154,6 +154,15 @@ class ChangeCommandsTest {
   }
 
   @Test
+  void refusedAddOfACopiedNameDoesNotAdviseRemovingTheMember() {
+    cluster.members = membersWith(true, 1, 0);
+    cluster.thenSays(failed("the id node-4 already belongs to the member"));
+    Result result = commands.run("add", "4", "--address", "127.0.0.1:1");
+    assertFails(result, "the id node-4 already belongs", "node-4 is a member at another address");
+    assertThat(result.err()).doesNotContain("cluster remove");
+  }
+
+  @Test
   void nonvoterFlagAddsANodeWithoutAVote() {
     cluster.members = membersWith(false, 1, 0);
     cluster.thenSays(changed(12, true, Standing.NONVOTER));

@@ -17,8 +17,9 @@ class RaftViewTest {
         .containsExactly(
             "this leader ignores the votes and acknowledgements of node-2: its disk was restored."
                 + " Replace the node: 'cluster remove 2', then 'cluster add 2'",
-            "a second process at 10.0.0.9:5122 uses the name node-3 and is refused. It probably runs"
-                + " on a clone of the data of node-3: stop it",
+            "a second process at 10.0.0.9:5122 uses the name node-3 and is refused. One of the two"
+                + " has a copied name or cloned data, and must not run. If the real node-3 is the"
+                + " refused one, add it again with its address",
             "node-4 refuses this node: UNAVAILABLE: busy");
   }
 

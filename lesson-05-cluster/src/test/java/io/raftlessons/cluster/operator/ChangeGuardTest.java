@@ -123,7 +123,11 @@ class ChangeGuardTest {
   void voterThatTheMajorityNeedsKeepsItsAddress() throws IOException {
     start(3, 1);
     dead.add("node-3");
-    assertRefused(add(2, "typo:1"), "if the new address is wrong", "node-3 does not answer");
+    assertRefused(
+        add(2, "typo:1"),
+        "if the new address is wrong",
+        "node-2 is already a member at another address",
+        "node-3 does not answer");
     assertMade(add(3, "elsewhere:1"));
   }
 

@@ -13,6 +13,12 @@ public final class CompletableFuture<T> implements Future<T> {
   private T value;
   private Throwable failure;
 
+  public static <U> CompletableFuture<U> completedFuture(U result) {
+    CompletableFuture<U> future = new CompletableFuture<>();
+    future.complete(result);
+    return future;
+  }
+
   public boolean complete(T result) {
     return end(result, null);
   }

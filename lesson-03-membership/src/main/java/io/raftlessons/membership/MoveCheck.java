@@ -1,0 +1,130 @@
+package io.raftlessons.membership;
+
+import io.raftlessons.core.RaftConfig;
+import io.raftlessons.core.Step;
+import io.raftlessons.runtime.Transport;
+import io.raftlessons.runtime.Transport.Identity;
+import io.raftlessons.wire.Server;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a leader from giving a member the address of another server with the same id. The leader
+ * would lose the member at once, because a configuration takes effect before its commit.
+ *
+ * <p>The leader asks which process answers at the new address. If none does, the move is allowed,
+ * because an operator may announce a move before the server restarts.
+ */
+final class MoveCheck {
+  /** For how many minimum election timeouts after its last message a member may still run. */
+  private static final int RUNNING_TIMEOUTS = 4;
+
+  private final long runningNanos;
+  private final DiskIdentityCheck disks;
+  private final DiskRefusals refusals;
+
+  /** Null if the membership part runs without a server, as in unit tests. */
+  private @Nullable Transport transport;
+
+  private Runnable wakeUp = () -> {};
+
+  /** The move that was checked last; null before the first one. */
+  private @Nullable Move latest;
+
+  MoveCheck(RaftConfig config, DiskIdentityCheck disks, DiskRefusals refusals) {
+    runningNanos = RUNNING_TIMEOUTS * config.electionTimeoutNanos();
+    this.disks = disks;
+    this.refusals = refusals;
+  }
+
+  /**
+   * @param wakeUp starts a step of the raft loop; may be called on any thread
+   */
+  void connect(Transport transport, Runnable wakeUp) {
+    this.transport = transport;
+    this.wakeUp = wakeUp;
+  }
+
+  /** Returns the check of a request's move. The first call for a request starts the check. */
+  Move of(Step step, long requestId, Server member, String address, long deadline) {
+    if (latest == null || latest.requestId != requestId) {
+      latest = new Move(step, requestId, member, address, deadline);
+    }
+    return latest;
+  }
+
+  private CompletableFuture<Optional<Identity>> identify(
+      String id, String address, Duration limit) {
+    if (transport == null) {
+      return nobody();
+    }
+    CompletableFuture<Optional<Identity>> answer = transport.identify(id, address, limit);
+    if (!answer.isDone()) {
+      var unused = answer.whenComplete((identity, failure) -> wakeUp.run());
+    }
+    return answer;
+  }
+
+  private static CompletableFuture<Optional<Identity>> nobody() {
+    return CompletableFuture.completedFuture(Optional.empty());
+  }
+
+  /** The check of one new address. */
+  final class Move {
+    private final long requestId;
+    private final Server member;
+    private final String address;
+    private final boolean isOfLeader;
+    private final CompletableFuture<Optional<Identity>> atNewAddress;
+    private final CompletableFuture<Optional<Identity>> atOldAddress;
+
+    private Move(Step step, long requestId, Server member, String address, long deadline) {
+      this.requestId = requestId;
+      this.member = member;
+      this.address = address;
+      String id = member.getId();
+      isOfLeader = id.equals(step.self());
+      // A machine that is turned off does not answer at all, and the move needs time too.
+      Duration limit = Duration.ofNanos(Math.max(0, deadline / 2 - step.now() / 2));
+      atNewAddress = identify(id, address, limit);
+      // After a wrong move, a refused server has the old address. It must not keep the member out.
+      boolean isHealthy = step.now() - step.heardAt(id) < runningNanos && !refusals.suspects(id);
+      atOldAddress = isHealthy && !isOfLeader ? identify(id, member.getAddress(), limit) : nobody();
+    }
+
+    boolean isChecked() {
+      return atNewAddress.isDone() && atOldAddress.isDone();
+    }
+
+    /** Returns why the move must fail; empty if it is allowed. Needs {@link #isChecked}. */
+    Optional<String> refusal() {
+      return atNewAddress.join().flatMap(this::difference).map(this::explain);
+    }
+
+    /** Returns what shows that a process is not the member; empty if it may be the member. */
+    private Optional<String> difference(Identity found) {
+      long expected = disks.expectedDisk(member);
+      if (expected != 0 && found.storage() != 0 && found.storage() != expected) {
+        return Optional.of("has another disk");
+      }
+      boolean isSecond =
+          isOfLeader
+              || atOldAddress.join().filter(old -> old.process() != found.process()).isPresent();
+      return isSecond ? Optional.of("is a second process") : Optional.empty();
+    }
+
+    private String explain(String difference) {
+      return "the id "
+          + member.getId()
+          + " already belongs to the member at "
+          + member.getAddress()
+          + ". The server at "
+          + address
+          + " uses the same id, but "
+          + difference
+          + ". Give a new server an id of its own and a new directory";
+    }
+  }
+}

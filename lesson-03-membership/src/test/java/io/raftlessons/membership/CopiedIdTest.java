@@ -1,0 +1,153 @@
+package io.raftlessons.membership;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlessons.runtime.Transport.Identity;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests which new addresses a leader gives to a member, depending on who answers there. */
+class CopiedIdTest {
+  private static final String NEW = "new:1";
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final long FIRST_PROCESS = 1;
+  private static final long SECOND_PROCESS = 2;
+  private static final long EMPTY_DISK = 99;
+
+  /** Servers up to version 0.12 do not name their disk. */
+  private static final long UNKNOWN_DISK = 0;
+
+  private final Map<String, Identity> answers = new TreeMap<>();
+  private ManualGroup group;
+  private MembershipNode leader;
+
+  /** A follower, whose address is its id. */
+  private String member;
+
+  private void start(int voters) throws IOException {
+    group = ManualGroup.running(voters);
+    leader = group.leader();
+    member = group.followers().get(0);
+    group.host(leader.id()).identities =
+        address -> CompletableFuture.completedFuture(Optional.ofNullable(answers.get(address)));
+    answers.put(member, new Identity(FIRST_PROCESS, diskOf(member)));
+  }
+
+  private long diskOf(String id) {
+    return group.host(id).storage;
+  }
+
+  private void assertRefused(String id, String difference) {
+    ConfigurationStatus before = leader.getConfiguration();
+    String cause = "the id " + id + " already belongs to the member at " + id;
+    assertThat(group.outcome(leader.addVoter(id, NEW, 0, TIMEOUT))).contains(cause, difference);
+    assertThat(group.outcome(leader.addNonvoter(id, NEW, 0, TIMEOUT))).contains(cause, difference);
+    assertThat(leader.getConfiguration()).isEqualTo(before);
+    assertThat(group.await(leader.barrier())).isCompleted();
+  }
+
+  private void assertMoves(String id, String address) {
+    assertThat(group.await(leader.addVoter(id, address, 0, TIMEOUT))).isCompleted();
+    assertThat(addressOf(id)).isEqualTo(address);
+  }
+
+  private String addressOf(String id) {
+    return requireNonNull(Configurations.find(leader.getConfiguration().latest(), id)).getAddress();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void newMachineWithTheIdOfAVoterIsRefused(int voters) throws IOException {
+    start(voters);
+    answers.put(NEW, new Identity(SECOND_PROCESS, EMPTY_DISK));
+    assertRefused(member, "has another disk");
+  }
+
+  @Test
+  void newMachineWithTheIdOfAVoterThatIsDownIsRefused() throws IOException {
+    start(3);
+    group.kill(member);
+    answers.remove(member);
+    group.run(1_000);
+    answers.put(NEW, new Identity(SECOND_PROCESS, EMPTY_DISK));
+    assertRefused(member, "has another disk");
+  }
+
+  @Test
+  void newMachineWithTheIdOfANonvoterIsRefused() throws IOException {
+    start(2);
+    group.start("s3");
+    group.await(leader.addNonvoter("s3", "s3", 0, TIMEOUT));
+    group.run(100);
+    answers.put(NEW, new Identity(SECOND_PROCESS, EMPTY_DISK));
+    assertRefused("s3", "has another disk");
+  }
+
+  @Test
+  void newMachineWithTheIdOfTheLeaderIsRefused() throws IOException {
+    start(3);
+    answers.put(NEW, new Identity(0, UNKNOWN_DISK));
+    assertRefused(leader.id(), "is a second process");
+  }
+
+  @Test
+  void secondProcessIsRefusedWhileTheMemberRuns() throws IOException {
+    start(3);
+    answers.put(NEW, new Identity(SECOND_PROCESS, diskOf(member)));
+    assertRefused(member, "is a second process");
+    answers.put(member, new Identity(FIRST_PROCESS, UNKNOWN_DISK));
+    answers.put(NEW, new Identity(SECOND_PROCESS, UNKNOWN_DISK));
+    assertRefused(member, "is a second process");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void serverThatHasMovedWithItsDiskGetsItsNewAddress(boolean namesDisk) throws IOException {
+    start(3);
+    answers.remove(member);
+    answers.put(NEW, new Identity(SECOND_PROCESS, namesDisk ? diskOf(member) : UNKNOWN_DISK));
+    assertMoves(member, NEW);
+  }
+
+  @Test
+  void runningServerGetsANewName() throws IOException {
+    start(3);
+    answers.put(NEW, new Identity(FIRST_PROCESS, diskOf(member)));
+    assertMoves(member, NEW);
+  }
+
+  @Test
+  void moveMayBeAnnouncedAndIsUndoneIfANewMachineStartsThere() throws IOException {
+    start(3);
+    assertMoves(member, NEW);
+    group.stores.remove(member);
+    group.start(member);
+    answers.put(NEW, new Identity(SECOND_PROCESS, UNKNOWN_DISK));
+    group.run(100);
+    assertMoves(member, member);
+  }
+
+  @Test
+  void laterChangeWaitsUntilTheNewAddressHasAnswered() throws IOException {
+    start(3);
+    CompletableFuture<Optional<Identity>> answer = new CompletableFuture<>();
+    group.host(leader.id()).identities = address -> answer;
+    CompletableFuture<ChangeResult> move = leader.addVoter(member, NEW, 0, TIMEOUT);
+    CompletableFuture<ChangeResult> removal = leader.removeServer(member, 0, TIMEOUT);
+    group.run(100);
+    assertThat(addressOf(member)).isEqualTo(member);
+
+    answer.complete(Optional.empty());
+
+    assertThat(group.await(removal)).isCompleted();
+    assertThat(move.join().index()).isLessThan(removal.join().index());
+  }
+}
