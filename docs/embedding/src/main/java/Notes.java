@@ -40,6 +40,7 @@ public final class Notes implements StateMachine {
     var failed = new CountDownLatch(1);
     raft.observe(now -> now.failure().ifPresent(cause -> failed.countDown()));
     Runtime.getRuntime().addShutdownHook(new Thread(() -> raft.shutdownGracefully().join()));
+    System.setProperty("sun.net.httpserver.maxReqHeaderSize", "16384"); // protects the heap
     var http = HttpServer.create(new InetSocketAddress("127.0.0.1", port + 1000), 0);
     http.setExecutor(Executors.newCachedThreadPool());
     http.createContext("/", request -> notes.answer(request, raft));

@@ -94,6 +94,7 @@ public final class LedgerServer {
     // By default, the JDK's server delays small answers and waits for slow clients without limit.
     System.setProperty("sun.net.httpserver.nodelay", "true");
     System.setProperty("sun.net.httpserver.maxReqTime", "30");
+    System.setProperty("sun.net.httpserver.maxReqHeaderSize", "16384");
     System.setProperty("jdk.httpserver.maxConnections", "1000");
     HttpServer http;
     try {

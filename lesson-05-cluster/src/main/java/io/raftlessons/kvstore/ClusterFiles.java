@@ -35,7 +35,11 @@ record ClusterFiles(Path root, Classes classes) {
 
   String clusterId() throws IOException {
     if (!Files.exists(root.resolve(ID_FILE))) {
-      throw new IOException(root + " has no file " + ID_FILE + ". Check -Ddata, or run init");
+      String advice =
+          hasAnyServer()
+              ? "Copy it from the directory of a server, or from a copy of this directory"
+              : "Check -Ddata, or run init";
+      throw new IOException(root + " has no file " + ID_FILE + ". " + advice);
     }
     return Files.readString(root.resolve(ID_FILE));
   }
@@ -69,7 +73,8 @@ record ClusterFiles(Path root, Classes classes) {
   /** Refuses a directory of another cluster. Gives the id to a directory of an older version. */
   void requireSameCluster(int server) throws IOException {
     Path idFile = directoryOf(server).resolve(ID_FILE);
-    if (!Files.exists(idFile) && mayLackId(server)) {
+    if (!Files.exists(idFile) && isNumberUsed(server)) {
+      requireNoNewerDirectory(server);
       writeId(server);
     }
     if (!hasClusterId(idFile)) {
@@ -85,9 +90,18 @@ record ClusterFiles(Path root, Classes classes) {
     }
   }
 
-  /** Returns whether only versions up to 0.11 have run this server. They give a server no id. */
-  private boolean mayLackId(int server) throws IOException {
-    return isNumberUsed(server) && !hasClusterId(root.resolve(markFile(server)));
+  /** Refuses a directory without an id if the server has had one with an id. */
+  private void requireNoNewerDirectory(int server) throws IOException {
+    if (hasClusterId(root.resolve(markFile(server)))) {
+      throw new IOException(
+          directoryOf(server)
+              + " is from version 0.10 or 0.11, because it has no file cluster-id, but this server"
+              + " has had a newer directory. With the old one, it could vote twice and forget"
+              + " entries. Put back the newer directory.\n"
+              + "To return to the old data, stop all servers, put back the old directories of all"
+              + " of them, and delete the files has-id-* beside them.\n"
+              + removeAdvice(server));
+    }
   }
 
   private void writeId(int server) throws IOException {
@@ -142,12 +156,16 @@ record ClusterFiles(Path root, Classes classes) {
   }
 
   private String replaceAdvice(int server) throws IOException {
+    return removeAdvice(server)
+        + ".\nIf most voters are lost, stop all servers, move their directories away, and run init."
+        + " That loses the writes after the bucket's snapshot";
+  }
+
+  private String removeAdvice(int server) throws IOException {
     return "If its files are lost, remove the server with DELETE /voters/"
         + server
         + ". "
-        + joinAdvice()
-        + ".\nIf most voters are lost, stop all servers, move their directories away, and run init."
-        + " That loses the writes after the bucket's snapshot";
+        + joinAdvice();
   }
 
   private String joinAdvice() throws IOException {

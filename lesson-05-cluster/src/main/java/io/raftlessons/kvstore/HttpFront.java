@@ -53,15 +53,23 @@ final class HttpFront implements LocalHttpServer.Handler {
     this.timeouts = timeouts;
   }
 
+  /** Starts to serve. Port 0 chooses a free port. */
+  LocalHttpServer listen(int port) throws IOException {
+    // A change of the voters waits twice: for its result, and then for the status.
+    return LocalHttpServer.start(port, this, timeouts.longestWait().multipliedBy(2));
+  }
+
   @Override
   public Response handle(HttpExchange exchange) throws IOException {
     String method = exchange.getRequestMethod();
     String path = exchange.getRequestURI().getPath();
     Matcher voter = VOTER_PATH.matcher(path);
+    // Every route reads the body, because an unread request has a shorter time limit.
+    ByteString value = LocalHttpServer.value(exchange);
     if (exchange.getRequestHeaders().containsKey("Origin")) {
       return new Response(403, "a web page may not call this server. Use curl");
     } else if (path.startsWith(LocalHttpServer.STORE_PATH)) {
-      return checkAndCall(exchange);
+      return checkAndCall(exchange, value);
     } else if (path.equals("/status") && method.equals("GET")) {
       return status();
     } else if (voter.matches() && method.equals("PUT")) {
@@ -72,10 +80,9 @@ final class HttpFront implements LocalHttpServer.Handler {
     return new Response(404, "there is no such route. Use one of these:\n" + ROUTES);
   }
 
-  private Response checkAndCall(HttpExchange exchange) throws IOException {
+  private Response checkAndCall(HttpExchange exchange, ByteString value) {
     String method = exchange.getRequestMethod();
     ByteString key = LocalHttpServer.key(exchange);
-    ByteString value = LocalHttpServer.value(exchange);
     boolean takesValue = method.equals("PUT") || method.equals("POST");
     if (exchange.getRequestURI().getRawQuery() != null) {
       return new Response(400, "this route takes no query. In a key, write %3F for ?");

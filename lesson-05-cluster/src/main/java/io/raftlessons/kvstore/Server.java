@@ -2,7 +2,6 @@ package io.raftlessons.kvstore;
 
 import io.raftlessons.emptypage.ingress.Ingress;
 import io.raftlessons.emptypage.network.Network;
-import io.raftlessons.emptypage.replica.LocalHttpServer;
 import io.raftlessons.emptypage.replica.MainLoop;
 import io.raftlessons.emptypage.replica.Replica;
 import io.raftlessons.emptypage.storage.SavedState;
@@ -88,7 +87,7 @@ final class Server {
    */
   private Network listen() throws IOException {
     try {
-      LocalHttpServer.start(ports.http(me), new HttpFront(loop, ports, timeouts));
+      new HttpFront(loop, ports, timeouts).listen(ports.http(me));
       return classes.network(me, ports.grpcAddresses(), this::receive);
     } catch (BindException | UncheckedIOException e) {
       String both = ports.http(me) + " and " + ports.grpcAddresses().get(me).getPort();

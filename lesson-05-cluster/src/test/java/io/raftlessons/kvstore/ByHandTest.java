@@ -1,6 +1,7 @@
 package io.raftlessons.kvstore;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.awaitility.Awaitility.await;
 
 import io.raftlessons.cluster.launcher.NodeArchive;
@@ -268,13 +269,28 @@ class ByHandTest {
       Files.move(data.resolve("lost-" + name), data.resolve(name));
     }
     assertThat(java("run", "0").onExit()).succeedsWithin(PATIENCE);
-    assertThat(output()).contains("s0 belongs to another cluster");
+    assertThat(output()).contains("s0 is from version 0.10 or 0.11");
 
     Files.writeString(data.resolve("cluster-id"), oldId);
     java("run", "0");
     java("run", "3");
     assertThat(order(3, "book", "order-17")).isEqualTo("book");
     assertThat(call(0, "GET", "/kv/cart")).isEqualTo("book & pen");
+  }
+
+  /** Needs a process, because the JDK reads the limits of all its HTTP servers only once. */
+  @Test
+  void longestKeyIsServedButAHugeHeaderIsNotRead() throws Exception {
+    startWithOldData(VERSION_0_11, "bucket").close();
+    java("run", "0");
+    String path = "/kv/" + "%6B".repeat(256);
+    // Without a value, the server answers although it has no majority.
+    assertThat(call(0, "PUT", path, "", "k".repeat(14_000)).text()).startsWith("a value has");
+
+    Map<String, String> hugeHeader = Map.of("X-Long", "x".repeat(20_000));
+    assertThatIOException()
+        .isThrownBy(() -> HttpCalls.call("GET", url(0, "/status"), new byte[0], hugeHeader));
+    assertThat(call(0, "GET", "/status")).contains("\"server\": 0");
   }
 
   private EmbeddedS3 startWithOldData(Path version, String bucket) throws IOException {

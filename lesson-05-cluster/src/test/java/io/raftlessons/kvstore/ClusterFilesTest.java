@@ -46,7 +46,22 @@ class ClusterFilesTest {
     files.requireSameCluster(0);
     Files.move(root.resolve("s0"), root.resolve("aside"));
     Files.createDirectory(root.resolve("s0"));
-    assertThatThrownBy(() -> files.requireSameCluster(0)).hasMessageContaining("another cluster");
+    assertThatThrownBy(() -> files.requireSameCluster(0))
+        .hasMessageContainingAll("0.11", "has-id-*", "DELETE /voters/0")
+        .hasMessageNotContainingAny("another cluster", "run init");
+
+    Files.delete(root.resolve("has-id-0"));
+    files.requireSameCluster(0);
+  }
+
+  @Test
+  void lostIdIsNoReasonForInitWhileAServerHasFiles() throws IOException {
+    Files.delete(root.resolve("cluster-id"));
+    assertThatThrownBy(files::clusterId).hasMessageContaining("run init");
+    Files.createDirectory(root.resolve("s0"));
+    assertThatThrownBy(files::clusterId)
+        .hasMessageContaining("Copy it")
+        .hasMessageNotContaining("run init");
   }
 
   @Test

@@ -9,6 +9,7 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URLDecoder;
+import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
@@ -35,6 +36,8 @@ public final class LocalHttpServer implements AutoCloseable {
   public static final int MAX_OPEN_CALLS = 128;
 
   private static final int MAX_CONNECTIONS = 1_024;
+  private static final int MAX_HEADER_BYTES = 16_384; // of all headers and the path together
+  private static final int SEND_SECONDS = 10; // for a client to read its response
   private static final int BYTES_PER_WRITE = 8_192;
   private static final int BUSY_PAUSE_MILLIS = 500;
   private static final Response BUSY =
@@ -46,8 +49,10 @@ public final class LocalHttpServer implements AutoCloseable {
     System.setProperty("jdk.httpserver.maxConnections", Integer.toString(MAX_CONNECTIONS));
     System.setProperty("sun.net.httpserver.maxIdleConnections", Integer.toString(MAX_CONNECTIONS));
     System.setProperty("sun.net.httpserver.maxReqTime", "10"); // seconds
-    System.setProperty("sun.net.httpserver.maxRspTime", "20");
     System.setProperty("sun.net.httpserver.nodelay", "true");
+    // With the JDK's limit of 380 KiB, a few hundred slow clients would fill the heap.
+    System.getProperties()
+        .putIfAbsent("sun.net.httpserver.maxReqHeaderSize", Integer.toString(MAX_HEADER_BYTES));
   }
 
   private final Handler handler;
@@ -63,8 +68,19 @@ public final class LocalHttpServer implements AutoCloseable {
     server.start();
   }
 
-  /** Starts to listen. Port 0 chooses a free port. */
+  /** Starts to listen, for a handler that waits at most 10 seconds. Port 0 chooses a free port. */
   public static LocalHttpServer start(int port, Handler handler) throws IOException {
+    return start(port, handler, Duration.ofSeconds(10));
+  }
+
+  /**
+   * Starts to listen, for a handler that waits at most {@code longestWait}. The JDK keeps the time
+   * limit of a process's first server for all later ones.
+   */
+  public static LocalHttpServer start(int port, Handler handler, Duration longestWait)
+      throws IOException {
+    long responseSeconds = longestWait.toSeconds() + SEND_SECONDS;
+    System.setProperty("sun.net.httpserver.maxRspTime", Long.toString(responseSeconds));
     InetSocketAddress address = new InetSocketAddress(HOST, port);
     return new LocalHttpServer(HttpServer.create(address, MAX_CONNECTIONS), handler);
   }
