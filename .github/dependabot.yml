@@ -33,3 +33,12 @@ updates:
     groups:
       actions:
         patterns: ['*']
+
+  - package-ecosystem: docker-compose
+    directory: /lesson-05-cluster/deploy
+    schedule:
+      interval: quarterly
+    open-pull-requests-limit: 1
+    groups:
+      images:
+        patterns: ['*']

@@ -42,6 +42,8 @@ x-environment: &environment
   RAFT_ADMIN: https://localhost:9070 # for "docker compose exec node-1 cluster doctor"
   RAFT_WORKER__SNAPSHOTS__DESTINATION: s3://raft/snapshots
   RAFT_WORKER__SNAPSHOTS__AWS_ENDPOINT_URL: http://s3:8333
+  # Docker passes its proxy to every container, and a proxy cannot reach the store.
+  no_proxy: s3,${no_proxy:-${NO_PROXY:-}}
   RAFT_WORKER__SNAPSHOTS__AWS_ACCESS_KEY_ID: ${S3_ACCESS_KEY_ID:?set it in .env}
   RAFT_WORKER__SNAPSHOTS__AWS_SECRET_ACCESS_KEY: ${S3_SECRET_ACCESS_KEY:?set it in .env}
   # Each node has its own address, so all of them use the same ports.
@@ -91,8 +93,9 @@ services:
 
   # This store protects you from the loss of the nodes' volumes, but not from the loss of this machine.
   s3:
-    image: &s3-image chrislusf/seaweedfs:4.18
-    # Other containers can reach only the S3 port, because the other ports have no authentication.
+    image: chrislusf/seaweedfs:4.18
+    # Only the S3 port 8333 has authentication. The other ports stay on the loopback address, except
+    # for the gRPC port 18333, which shares the address of the S3 port. Never publish that port.
     command: >-
       server -ip=127.0.0.1 -ip.bind=127.0.0.1 -filer -s3 -s3.ip.bind=0.0.0.0 -s3.port.iceberg=0
       -master.volumePreallocate=false
@@ -111,7 +114,7 @@ services:
 
   # Creates the bucket, and keeps its content if it exists.
   bucket:
-    image: *s3-image
+    image: chrislusf/seaweedfs:4.18 # Dependabot cannot update an image with a YAML anchor.
     network_mode: service:s3
     entrypoint: [sh, -c, "echo s3.bucket.create -name raft | timeout 60 weed shell"]
     depends_on:

@@ -18,11 +18,13 @@ spec:
     metadata:
       labels: {app.kubernetes.io/name: raft}
     spec:
-      # No machine runs two nodes while another one runs none.
+      # No machine runs two nodes while another one runs none. A tainted machine counts too, so two
+      # workers beside a control plane are not enough. ../README.md says what to do then.
       topologySpreadConstraints:
         - topologyKey: kubernetes.io/hostname
           maxSkew: 1
           whenUnsatisfiable: DoNotSchedule
+          # nodeTaintsPolicy: Honor
           labelSelector:
             matchLabels: {app.kubernetes.io/name: raft}
       # The preStop hook takes 5 s, and a node stops within its stop-timeout.

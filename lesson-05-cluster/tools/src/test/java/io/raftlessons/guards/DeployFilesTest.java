@@ -9,6 +9,7 @@ import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.config.Settings.Listener;
 import io.raftlessons.cluster.config.StopLimits;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -122,6 +123,26 @@ class DeployFilesTest {
 
     assertThat(IMAGE_VERSION.matcher(read(file)).results().map(found -> found.group(1)))
         .containsOnly(version);
+  }
+
+  /** The AWS SDK prefers {@code no_proxy} to {@code NO_PROXY}, and Docker sets both. */
+  @Test
+  void nodesOfComposeReachTheirStoreWithoutAProxy() throws IOException {
+    String environment = block(read("compose.yaml"), "x-environment:");
+    URI store = URI.create(variables(environment).get("RAFT_WORKER__SNAPSHOTS__AWS_ENDPOINT_URL"));
+
+    assertThat(environment).contains("\n  no_proxy: " + store.getHost() + ",");
+  }
+
+  /** Dependabot replaces an image only if its name follows {@code image:} without an anchor. */
+  @Test
+  void dependabotCanUpdateTheImageOfTheStore() throws IOException {
+    String compose = read("compose.yaml");
+
+    assertThat(read("../../.github/dependabot.yml"))
+        .contains("package-ecosystem: docker-compose\n    directory: /lesson-05-cluster/deploy\n");
+    assertThat(block(compose, "  s3:")).contains("image: chrislusf/seaweedfs:");
+    assertThat(block(compose, "  bucket:")).contains("image: chrislusf/seaweedfs:");
   }
 
   /** The manual recommends an election timeout of 1 s for slow machines. */
