@@ -8,12 +8,15 @@ import io.raftlessons.cluster.partition.PartitionStatus;
 import io.raftlessons.membership.Change;
 import io.raftlessons.membership.ChangeResult;
 import io.raftlessons.membership.ConfigurationStatus;
+import io.raftlessons.membership.Configurations;
 import io.raftlessons.membership.MemberStatus;
 import io.raftlessons.membership.MembershipEffect.Reached;
 import io.raftlessons.membership.MembershipEffect.Reason;
 import io.raftlessons.membership.MembershipException;
 import io.raftlessons.runtime.EventLoop;
 import io.raftlessons.snapshots.Raft;
+import io.raftlessons.wire.Configuration;
+import io.raftlessons.wire.Server;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -23,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,23 +99,45 @@ public final class ChangeGuard {
   /**
    * A change that Raft has made, or has found to be made already.
    *
-   * @param warning see {@link QuorumRule#warning}
+   * @param warning see {@link QuorumRule#warning} and {@link #moveWarning}
    */
   record Outcome(ChangeResult result, Optional<String> warning) {}
 
   /** Makes a change, and finds out whether the resulting configuration can accept writes. */
   CompletableFuture<Outcome> withWarning(
       Change change, Supplier<CompletableFuture<ChangeResult>> make) {
-    QuorumRule rule = new QuorumRule(raft.getConfiguration().latest(), change, minCopies);
+    Configuration before = raft.getConfiguration().latest();
     // The list comes first, because a leader that has removed itself cannot list the members.
     return raft.members()
         .thenApply(members -> names(members, this::isSilentVoter))
         .thenCompose(
-            silent ->
-                make.get()
-                    .thenApply(
-                        result ->
-                            new Outcome(result, rule.warning(result.configuration(), silent))));
+            silent -> make.get().thenApply(result -> outcome(before, change, result, silent)));
+  }
+
+  private Outcome outcome(
+      Configuration before, Change change, ChangeResult result, Set<String> silent) {
+    Optional<String> tooFew =
+        new QuorumRule(before, change, minCopies).warning(result.configuration(), silent);
+    Optional<String> moved = moveWarning(change.id(), before, result.configuration());
+    return new Outcome(
+        result,
+        Stream.concat(tooFew.stream(), moved.stream()).reduce((one, two) -> one + ". " + two));
+  }
+
+  /**
+   * Returns a warning if a member has got another address. The leader cannot tell an announced move
+   * from a copied name on a node that does not run, so the operator must notice the mistake.
+   */
+  private static Optional<String> moveWarning(
+      String name, Configuration before, Configuration after) {
+    Server old = Configurations.find(before, name);
+    Server now = Configurations.find(after, name);
+    if (old == null || now == null || old.getAddress().equals(now.getAddress())) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "%s was already a member, and is now expected at %s. If you meant to add a new node, its name is copied: undo the move with 'cluster add %s --address %s'"
+            .formatted(name, now.getAddress(), name.replace("node-", ""), old.getAddress()));
   }
 
   private boolean isSilentVoter(MemberStatus member) {

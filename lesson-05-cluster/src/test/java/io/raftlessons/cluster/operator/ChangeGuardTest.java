@@ -132,6 +132,14 @@ class ChangeGuardTest {
   }
 
   @Test
+  void moveOfAMemberIsMadeWithAWarningThatSaysHowToUndoIt() throws IOException {
+    start(3, 1);
+    assertThat(await(add(3, "elsewhere:1")).getChanged().getWarning())
+        .contains("node-3 was already a member", "'cluster add 3 --address node-3:1'");
+    assertThat(await(add(3, "elsewhere:1")).getChanged().getWarning()).isEmpty();
+  }
+
+  @Test
   void removalThatLeavesAMajorityButTooFewReplicasIsMadeWithAWarning() throws IOException {
     start(4, 3);
     assertThat(await(remove(4)).getChanged().getWarning()).isEmpty();
