@@ -124,7 +124,9 @@ public abstract class AbstractMembershipNode extends AbstractReplicationNode {
     Objects.requireNonNull(first, "first");
     return ask(
         step -> {
-          Optional<String> refused = parts.membership().bootstrap(step, first);
+          Optional<String> unusable = FirstAddresses.problem(first, transport);
+          Optional<String> refused =
+              unusable.isPresent() ? unusable : parts.membership().bootstrap(step, first);
           if (refused.isPresent()) {
             throw MembershipException.invalid(refused.get());
           }
@@ -161,6 +163,8 @@ public abstract class AbstractMembershipNode extends AbstractReplicationNode {
    * another disk, or a second process while the member runs. If nobody answers, the address
    * changes. So start a new server before you add it.
    *
+   * @param address the "host:port" of the server. The call fails with INVALID if the transport
+   *     cannot use it, for example because the host name has an underscore
    * @param prevIndex the log index of the configuration on which the caller bases the change. If it
    *     is not the newest one, the call fails with CONFLICT. 0 accepts any configuration. This is
    *     checked for the first log entry of the change, but not for the later entry that gives the
@@ -171,7 +175,7 @@ public abstract class AbstractMembershipNode extends AbstractReplicationNode {
    */
   public CompletableFuture<ChangeResult> addVoter(
       String id, String address, long prevIndex, Duration timeout) {
-    return change(new Change.AddVoter(id, address), prevIndex, timeout);
+    return add(new Change.AddVoter(id, address), id, address, prevIndex, timeout);
   }
 
   /**
@@ -180,7 +184,7 @@ public abstract class AbstractMembershipNode extends AbstractReplicationNode {
    */
   public CompletableFuture<ChangeResult> addNonvoter(
       String id, String address, long prevIndex, Duration timeout) {
-    return change(new Change.AddNonvoter(id, address), prevIndex, timeout);
+    return add(new Change.AddNonvoter(id, address), id, address, prevIndex, timeout);
   }
 
   /**
@@ -198,6 +202,25 @@ public abstract class AbstractMembershipNode extends AbstractReplicationNode {
    */
   public CompletableFuture<ChangeResult> removeServer(String id, long prevIndex, Duration timeout) {
     return change(new Change.RemoveServer(id), prevIndex, timeout);
+  }
+
+  /** Makes a change unless it gives a server an address that the transport cannot use. */
+  private CompletableFuture<ChangeResult> add(
+      Change change, String id, String address, long prevIndex, Duration timeout) {
+    Server member = Configurations.find(configuration.latest(), id);
+    boolean isStored = member != null && member.getAddress().equals(address);
+    // A follower answers with NotLeader, because only the leader's transport must know the server.
+    Optional<String> problem =
+        isStored || state() != Role.LEADER
+            ? Optional.empty()
+            : transport.addressProblem(id, address);
+    if (problem.isEmpty()) {
+      return change(change, prevIndex, timeout);
+    }
+    return ask(
+        step -> {
+          throw MembershipException.invalid(problem.get());
+        });
   }
 
   private CompletableFuture<ChangeResult> change(Change change, long prevIndex, Duration timeout) {

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftlessons.core.RaftConfig;
 import io.raftlessons.core.Role;
+import io.raftlessons.membership.Configurations;
+import io.raftlessons.membership.MembershipException;
 import io.raftlessons.membership.ReadLevel;
 import io.raftlessons.replication.StateMachine;
 import io.raftlessons.runtime.FreePorts;
@@ -13,6 +15,7 @@ import io.raftlessons.runtime.GrpcOptions;
 import io.raftlessons.runtime.GrpcTransport;
 import io.raftlessons.runtime.SystemMessages;
 import io.raftlessons.runtime.TcpOptions;
+import io.raftlessons.runtime.TcpTransport;
 import io.raftlessons.runtime.Transport;
 import io.raftlessons.wire.Configuration;
 import io.raftlessons.wire.Envelope;
@@ -102,6 +105,60 @@ class RaftBuilderTest {
         String thread = raft.read(() -> Thread.currentThread().getName()).join();
         assertThat(thread).isEqualTo(direct ? "network-built-a" : "built-a-apply");
       }
+    }
+  }
+
+  @Test
+  void malformedAddressOfANewServerIsRefusedAndChangesNothing() throws IOException {
+    try (Raft raft = builder("a").listen(freeAddress()).bootstrap().open(directory, new Count())) {
+      applyAsLeader(raft);
+
+      assertThatThrownBy(raft.addVoter("b", "raft_2:7001", 0, SOON)::join)
+          .hasCauseInstanceOf(MembershipException.class)
+          .hasMessageContainingAll("address of b", "underscore");
+      assertThatThrownBy(raft.addNonvoter("b", "raft-2", 0, SOON)::join)
+          .hasMessageContaining("the port is missing");
+      assertThat(raft.getConfiguration().latest().getServersCount()).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void malformedAddressIsRefusedInAFirstConfigurationButNotInAStoredOne() throws IOException {
+    Configuration first =
+        Configuration.newBuilder()
+            .addServers(Configurations.voter("built-a", "raft_1:7001"))
+            .addServers(Configurations.nonvoter("b", "raft_2:7001"))
+            .build();
+    RaftBuilder listening = builder("a").listen(freeAddress()).bootstrap(first);
+    assertThatThrownBy(() -> listening.open(directory, new Count()))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContainingAll("address of b", "underscore");
+
+    builder("a").bootstrap(first).open(directory, new Count()).close(); // in memory
+    try (Raft raft = listening.open(directory, new Count())) {
+      applyAsLeader(raft);
+      assertThat(raft.addNonvoter("b", "raft_2:7001", 0, SOON)).succeedsWithin(SOON);
+    }
+  }
+
+  @Test
+  void addedPeerMayHaveAnyAddressInTheConfiguration() throws IOException {
+    long cluster = RaftConfig.defaults("built-a").cluster();
+    TcpTransport transport = new TcpTransport(TcpOptions.builder("built-a", cluster).build());
+    transport.addPeer("b", freeAddress());
+    try (Raft raft = builder("a").transport(transport).bootstrap().open(directory, new Count())) {
+      applyAsLeader(raft);
+
+      assertThat(raft.addNonvoter("b", "raft_2:7001", 0, SOON)).succeedsWithin(SOON);
+    }
+  }
+
+  @Test
+  void bindHostThatCannotBeAdvertisedIsNamedWhenAServerIsAdded() {
+    TcpOptions options = TcpOptions.builder("built-a", 1).bind("raft_1", 0).build();
+    try (TcpTransport transport = new TcpTransport(options)) {
+      assertThat(transport.addressProblem("b", "raft-2:7001").orElseThrow())
+          .contains("bindHost", "underscore", "advertisedAddress");
     }
   }
 

@@ -90,6 +90,9 @@ public abstract class NetworkTransport implements Transport {
 
   private volatile VersionLimit versionLimit = VersionLimit.NONE;
 
+  /** The newest configuration, with its malformed addresses. */
+  private volatile Configuration members = Configuration.getDefaultInstance();
+
   private volatile int port = -1;
   private volatile boolean closed;
 
@@ -142,6 +145,7 @@ public abstract class NetworkTransport implements Transport {
       thread.release(CLOSE_WAIT_SECONDS);
     }
     warnOfWildcardAddress();
+    ownAddressProblem().ifPresent(log::warn); // A server without peers still works.
   }
 
   private void warnOfWildcardAddress() {
@@ -199,7 +203,35 @@ public abstract class NetworkTransport implements Transport {
   /** {@inheritDoc} An address that does not have the form "host:port" is ignored. */
   @Override
   public void members(Configuration latest) {
+    members = latest;
     addresses.setMembers(latest);
+  }
+
+  /**
+   * {@inheritDoc} The address must have the form "host:port", unless the server is reached in
+   * another way, such as {@link #addPeer}. An address that equals the id stands for such a way.
+   */
+  @Override
+  public Optional<String> addressProblem(String id, String address) {
+    if (id.equals(options.localId())) {
+      return Optional.empty(); // The peers learn the advertised address.
+    }
+    if (Address.of(address).isPresent() || address.equals(id) || addresses.needsNoAddress(id)) {
+      return ownAddressProblem();
+    }
+    return Optional.of("the address of " + id + " is " + Address.refusal(address));
+  }
+
+  /** Returns why this server can open no stream: it would advertise a malformed bind host. */
+  private Optional<String> ownAddressProblem() {
+    if (!options.advertisedAddress().isEmpty()) {
+      return Optional.empty();
+    }
+    return AddressSyntax.hostProblem(options.bindHost())
+        .map(
+            why ->
+                "%s cannot advertise its bindHost %s (%s). Set advertisedAddress"
+                    .formatted(options.localId(), options.bindHost(), why));
   }
 
   @Override
@@ -279,7 +311,8 @@ public abstract class NetworkTransport implements Transport {
           "its address is unknown. If it is a member, put its address into the configuration as"
               + " host:port, or call "
               + name()
-              + ".addPeer");
+              + ".addPeer"
+              + configuredAddressProblem(to));
     } else if (envelope.getSerializedSize() > options.maxMessageBytes()) {
       undeliverable.incrementAndGet();
       if (tooLarge.isDue()) {
@@ -295,6 +328,15 @@ public abstract class NetworkTransport implements Transport {
     } else {
       peer.send(envelope);
     }
+  }
+
+  /** Returns a further sentence about a member's malformed address; "" for any other server. */
+  private String configuredAddressProblem(String id) {
+    return members.getServersList().stream()
+        .filter(server -> server.getId().equals(id))
+        .flatMap(server -> AddressSyntax.addressProblem(server.getAddress()).stream())
+        .map(problem -> ". Its address in the configuration is malformed: " + problem)
+        .collect(Collectors.joining());
   }
 
   private String name() {

@@ -290,6 +290,16 @@ final class PeerAddresses {
     return all;
   }
 
+  /**
+   * Returns whether a server is reached without an address in the configuration: it was added, or
+   * it has advertised an address and has no other one.
+   */
+  boolean needsNoAddress(String id) {
+    synchronized (learned) {
+      return peers.containsKey(id) || (learned.containsKey(id) && !members.containsKey(id));
+    }
+  }
+
   /** Returns the number of entries in {@link #learned}. */
   int learnedCount() {
     synchronized (learned) {

@@ -84,6 +84,14 @@ public interface Transport extends AutoCloseable {
     return CompletableFuture.completedFuture(Optional.empty());
   }
 
+  /**
+   * Returns why this transport could never reach a server that a new configuration gives this
+   * address; empty if it may reach the server. Does not connect.
+   */
+  default Optional<String> addressProblem(String id, String address) {
+    return Optional.empty();
+  }
+
   /** Returns the peers to which no connection can be made, each with its address and the cause. */
   default SortedMap<String, String> unreachable() {
     return new TreeMap<>();

@@ -579,7 +579,9 @@ abstract class NetworkTransportContract extends NetworkFixture {
             first ->
                 assertThat(first)
                     .contains("to b", "Call " + a.getClass().getSimpleName() + ".start()"),
-            second -> assertThat(second).contains("to b", "configuration as host:port"));
+            second ->
+                assertThat(second)
+                    .contains("to b", "configuration as host:port", "the port is missing"));
   }
 
   @ParameterizedTest

@@ -7,6 +7,7 @@ import com.google.common.collect.Comparators;
 import io.raftlessons.cluster.admin.MemberList;
 import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.StopLimits;
+import io.raftlessons.runtime.AddressSyntax;
 import io.raftlessons.runtime.Reasons;
 import java.net.URLEncoder;
 import java.time.Duration;
@@ -134,6 +135,12 @@ final class MemberCommands extends BaseCommand {
     String path = target.path("add") + (nonvoter ? "&nonvoter" : "");
     if (seconds < 1 || seconds > MAX_SECONDS) {
       throw new CommandException("--seconds must be from 1 to " + MAX_SECONDS);
+    }
+    Optional<String> problem = address.flatMap(AddressSyntax::addressProblem);
+    if (problem.isPresent()) {
+      throw new CommandException(
+          "--address is '%s', but it must be host:port (%s)"
+              .formatted(address.orElseThrow(), problem.get()));
     }
     RunningCluster cluster = cluster();
     if (address.isEmpty() && cluster.launcher().isPresent()) {

@@ -49,6 +49,13 @@ class MalformedAddressesTest {
     assertThat(result.err()).startsWith("error: ").contains(setting, fault).hasLineCount(1);
   }
 
+  @Test
+  void addNamesTheFaultOfItsAddress(@TempDir Path data) {
+    Result result = new Commands(data).run("add", "4", "--address=raft_4:5122");
+
+    assertThat(result.err()).contains("--address", "underscore").hasLineCount(1);
+  }
+
   /** Like a name with an underscore, 127.1 is no host of a URL. It needs no name server. */
   @Test
   void launcherReachesABindAddressThatNoUrlCanContain() {
