@@ -105,14 +105,19 @@ final class MoveCheck {
 
     /** Returns what shows that a process is not the member; empty if it may be the member. */
     private Optional<String> difference(Identity found) {
-      long expected = disks.expectedDisk(member);
-      if (expected != 0 && found.storage() != 0 && found.storage() != expected) {
+      if (hasAnotherDisk(found)) {
         return Optional.of("has another disk");
       }
+      // A process with another disk is not the member, although it has the member's address.
+      Optional<Identity> running = atOldAddress.join().filter(old -> !hasAnotherDisk(old));
       boolean isSecond =
-          isOfLeader
-              || atOldAddress.join().filter(old -> old.process() != found.process()).isPresent();
+          isOfLeader || running.filter(old -> old.process() != found.process()).isPresent();
       return isSecond ? Optional.of("is a second process") : Optional.empty();
+    }
+
+    private boolean hasAnotherDisk(Identity found) {
+      long expected = disks.expectedDisk(member);
+      return expected != 0 && found.storage() != 0 && found.storage() != expected;
     }
 
     private String explain(String difference) {

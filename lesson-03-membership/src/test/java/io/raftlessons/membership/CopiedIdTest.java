@@ -118,6 +118,14 @@ class CopiedIdTest {
   }
 
   @Test
+  void serverWithAnotherDiskAtTheOldAddressDoesNotPreventAMove() throws IOException {
+    start(3);
+    answers.put(member, new Identity(SECOND_PROCESS, EMPTY_DISK));
+    answers.put(NEW, new Identity(FIRST_PROCESS, diskOf(member)));
+    assertMoves(member, NEW);
+  }
+
+  @Test
   void runningServerGetsANewName() throws IOException {
     start(3);
     answers.put(NEW, new Identity(FIRST_PROCESS, diskOf(member)));
