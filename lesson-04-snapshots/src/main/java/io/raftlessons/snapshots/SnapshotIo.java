@@ -210,7 +210,7 @@ final class SnapshotIo {
         } catch (Throwable e) {
           // A shutdown also ends the stream, and then nothing is wrong with the snapshot.
           if (!server.isShutDown()) {
-            new UnreadableSnapshot(source.meta(), e).throwAsFailure();
+            new UnreadableSnapshot(source.meta(), e).throwInSameClass();
           }
           throw e;
         } finally {

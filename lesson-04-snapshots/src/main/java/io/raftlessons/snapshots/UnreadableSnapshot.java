@@ -48,9 +48,10 @@ final class UnreadableSnapshot {
   }
 
   /**
-   * Throws the explanation to the caller that starts a server, who may catch the class of the
-   * machine's exception. If that class cannot carry the explanation, this method attaches the
-   * explanation to the exception and returns, and the caller rethrows the exception.
+   * Throws the explanation in the class of the machine's exception, because programs test that
+   * class after {@code open} and in {@code failure}. If that class cannot carry the explanation,
+   * this method attaches the explanation to the exception and returns, and the caller rethrows the
+   * exception.
    */
   void throwInSameClass() throws IOException {
     Exception explained = ofSameClass();
@@ -60,22 +61,7 @@ final class UnreadableSnapshot {
       throw unchecked;
     }
     LOG.error("{}", message);
-    cause.addSuppressed(new IOException(message));
-  }
-
-  /**
-   * Throws the explanation as the failure of a running server, which passes only the message on to
-   * its callers. An {@link Error} keeps its class, so this method then returns like {@link
-   * #throwInSameClass}.
-   */
-  void throwAsFailure() throws IOException {
-    if (cause instanceof Error || ofSameClass() != null) {
-      throwInSameClass();
-    } else if (cause instanceof IOException) {
-      throw new IOException(message, cause);
-    } else {
-      throw new IllegalStateException(message, cause);
-    }
+    Reasons.explain(cause, message);
   }
 
   /**

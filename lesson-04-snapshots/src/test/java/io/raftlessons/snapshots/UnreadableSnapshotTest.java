@@ -108,7 +108,7 @@ class UnreadableSnapshotTest {
     Throwable seen = failedRestore(group);
     assertThat(seen).isInstanceOf(RaftException.Shutdown.class).hasMessageContaining("a restore");
     assertExplains(seen, newestOfS1(group), RESTORE_ADVICE);
-    assertExplains(group.raft("s1").failure().orElseThrow(), newestOfS1(group), RESTORE_ADVICE);
+    assertThat(group.raft("s1").failure().orElseThrow()).isExactlyInstanceOf(failure.getClass());
   }
 
   @ParameterizedTest
@@ -117,6 +117,7 @@ class UnreadableSnapshotTest {
       throws IOException {
     ManualCluster group = aloneWith(failure);
     failedRestore(group);
+    assertExplains(group.raft("s1").failure().orElseThrow(), newestOfS1(group), RESTORE_ADVICE);
     Throwable seen = catchThrowable(() -> group.start("s1", new Unable(failure)));
     assertThat(seen).isExactlyInstanceOf(failure.getClass());
     assertThat(seen.getCause()).isIn(failure, failure.getCause());
@@ -137,7 +138,7 @@ class UnreadableSnapshotTest {
   void errorStaysTheFailureOfTheServer() throws IOException {
     Error error = new OutOfMemoryError("Requested array size exceeds VM limit");
     ManualCluster group = aloneWith(error);
-    failedRestore(group);
+    assertExplains(failedRestore(group), newestOfS1(group), RESTORE_ADVICE);
     assertThat(group.raft("s1").failure()).containsSame(error);
     assertExplains(error.getSuppressed()[0], newestOfS1(group), RESTORE_ADVICE);
   }
@@ -152,8 +153,8 @@ class UnreadableSnapshotTest {
     Exception failure = new BufferUnderflowException();
     Raft follower = group.start(behind, new Unable(failure));
     group.run(3_000);
-    assertExplains(follower.failure().orElseThrow(), meta, SNAPSHOT_ADVICE);
-    assertThat(follower.failure().orElseThrow()).hasCause(failure);
+    assertThat(follower.failure()).containsSame(failure);
+    assertExplains(failure.getSuppressed()[0], meta, SNAPSHOT_ADVICE);
 
     group.start(behind);
     group.run(1_000);

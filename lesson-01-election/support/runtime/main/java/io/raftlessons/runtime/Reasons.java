@@ -6,10 +6,34 @@ package io.raftlessons.runtime;
  */
 @Internal
 public final class Reasons {
+  private static final class Explanation extends Exception {
+    private static final long serialVersionUID = 1;
+
+    Explanation(String text) {
+      super(text);
+    }
+  }
+
   private Reasons() {}
 
-  /** Returns the message of an exception. If it has none, returns its class and its cause. */
+  /**
+   * Attaches a text that {@link #of} returns in place of the exception's message. A wrapper would
+   * hide the class of the exception from the programs that catch it.
+   */
+  public static void explain(Throwable failure, String text) {
+    failure.addSuppressed(new Explanation(text));
+  }
+
+  /**
+   * Returns the attached explanation of an exception, or else its message. If it has neither,
+   * returns its class and its cause.
+   */
   public static String of(Throwable failure) {
+    for (Throwable attached : failure.getSuppressed()) {
+      if (attached instanceof Explanation) {
+        return of(attached);
+      }
+    }
     String message = failure.getMessage();
     Throwable cause = failure.getCause();
     if (message == null) {

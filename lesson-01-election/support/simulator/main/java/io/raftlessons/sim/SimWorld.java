@@ -502,8 +502,6 @@ public final class SimWorld {
       witness.note(Trace.Kind.STOPPED, host.id(), null, "stops: " + cause);
       if (cause instanceof Violation broken) {
         violated(broken); // a check found it while the server started
-      } else if (cause.getCause() instanceof Violation broken) {
-        violated(broken); // a check found it while the state machine restored a snapshot
       } else if (cause instanceof IOException && diskErrors(host) > diskErrorsBefore) {
         reach.count("server stopped by a failing disk");
         after(0, this::crashIfRunning);
