@@ -38,7 +38,6 @@ public final class ClusterConfig {
         Settings.STOP_TIMEOUT.name(),
         new StopLimits(get(Settings.ELECTION_TIMEOUT)).total().toSeconds() + "s");
     checkTimes();
-    checkBindAddress();
     checkAdvertisedAddress();
     checkCredentials();
     checkTls();
@@ -138,8 +137,13 @@ public final class ClusterConfig {
     return ports;
   }
 
-  /** Returns the address at which others reach a node's listener, as {@code host:port}. */
+  /**
+   * Returns the address at which others reach a node's listener, as {@code host:port}.
+   *
+   * @throws ConfigException if no connection can be made to that host
+   */
   public String advertised(int node, Listener listener) {
+    requireUsable(Settings.ADVERTISED_ADDRESS);
     String host = get(Settings.ADVERTISED_ADDRESS);
     return Address.withBrackets(host) + ":" + port(node, listener);
   }
@@ -284,7 +288,9 @@ public final class ClusterConfig {
    * @throws ConfigException if no connection can be made to one of the addresses
    */
   public void requireUsable(Setting<String> addresses) {
-    Optional<String> problem = AddressSettings.problem(addresses, get(addresses));
+    boolean isPeers = addresses.equals(Settings.METADATA_ADDRESSES);
+    String value = isPeers ? String.join(",", metadataAddresses()) : get(addresses);
+    Optional<String> problem = AddressSettings.problem(addresses, value);
     if (problem.isPresent()) {
       throw new ConfigException(
           "%s (%s) is '%s': %s"
@@ -302,7 +308,9 @@ public final class ClusterConfig {
     }
   }
 
-  private void checkBindAddress() {
+  /** Checks the addresses of the listeners like {@link #requireUsable}, before a node starts. */
+  public void requireUsableListeners() {
+    requireUsable(Settings.ADVERTISED_ADDRESS);
     // A listener can bind to any name that the system resolves, also to one with an underscore.
     if (bindAddress().contains(":")) {
       requireUsable(Settings.BIND_ADDRESS);
@@ -310,7 +318,6 @@ public final class ClusterConfig {
   }
 
   private void checkAdvertisedAddress() {
-    requireUsable(Settings.ADVERTISED_ADDRESS);
     String address = get(Settings.ADVERTISED_ADDRESS);
     // Version 0.5 accepts other spellings of these addresses, so the transport only warns of them.
     if (address.equals("0.0.0.0") || address.equals("::")) {

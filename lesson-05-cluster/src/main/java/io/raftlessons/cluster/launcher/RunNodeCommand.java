@@ -66,6 +66,7 @@ final class RunNodeCommand extends BaseCommand {
       config = config.withoutSnapshotsInS3();
     }
     // Check these before the node joins. Otherwise the cluster would have a member that cannot run.
+    config.requireUsableListeners();
     ReachablePorts.warning(config);
     PortCheck.requireFree(config, config.thisNode(), why -> log().warn("{}", why));
     ClusterDirectory directory = directory();

@@ -74,8 +74,12 @@ final class RunningCluster {
 
   /** Returns the launcher; empty if the cluster runs on other machines. */
   Optional<ControlClient> launcher() {
-    config.requireUsable(Settings.ADMIN);
-    return config.adminUrls().isEmpty()
+    List<URI> admins = config.adminUrls();
+    // Beside other URLs, a URL with a wrong port counts as a node that does not answer.
+    if (admins.size() == 1 || admins.stream().anyMatch(admin -> admin.getHost() == null)) {
+      config.requireUsable(Settings.ADMIN);
+    }
+    return admins.isEmpty()
         ? Optional.of(control(new ClusterDirectory(config.dataDirectory())))
         : Optional.empty();
   }

@@ -70,6 +70,7 @@ final class UpCommand extends BaseCommand {
               nodes.get()));
     }
     ClusterConfig config = config();
+    config.requireUsableListeners();
     if (!background) {
       StoreSettings.applyJvmOptions(config);
       ReachablePorts.warning(config).ifPresent(text -> out().println("warning: " + text));

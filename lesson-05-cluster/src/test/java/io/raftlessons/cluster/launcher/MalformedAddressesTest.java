@@ -1,14 +1,21 @@
 package io.raftlessons.cluster.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
+import io.raftlessons.cluster.config.ClusterConfig;
+import io.raftlessons.cluster.config.ConfigLoader;
+import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.launcher.Commands.Result;
+import io.raftlessons.runtime.FreePorts;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that each command refuses a malformed address before it connects or starts anything. */
 @Timeout(60)
@@ -54,6 +61,34 @@ class MalformedAddressesTest {
     Result result = new Commands(data).run("add", "4", "--address=raft_4:5122");
 
     assertThat(result.err()).contains("--address", "underscore").hasLineCount(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"RAFT_ADVERTISED_ADDRESS, raft_1", "RAFT_BIND_ADDRESS, 127.0.0.1:5122"})
+  void commandRunsInSpiteOfAnAddressThatItDoesNotUse(
+      String variable, String value, @TempDir Path data) {
+    Commands commands = new Commands(data);
+    commands.environment.put(variable, value);
+
+    assertThat(commands.run("status").err()).contains("no cluster is running");
+  }
+
+  @Test
+  void adminUrlWithAWrongPortDoesNotKeepTheOthersFromBeingAsked(@TempDir Path data) {
+    String other = "http://127.0.0.1:" + FreePorts.next();
+
+    Result result = new Commands(data).run("status", "--admin", other + ",http://127.0.0.1:90700");
+
+    assertThat(result.err()).contains(other + " (no connection)", "90700");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"[raft-1:5122", "raft-1:5122]", "[[::1]:5122]", "[::1]:1,[::2]:2"})
+  void everyAcceptedSpellingOfAListOfPeersIsUsable(String peers) {
+    ClusterConfig config =
+        ConfigLoader.load(Map.of(), Map.of(Settings.METADATA_ADDRESSES.variable(), peers));
+
+    assertThatNoException().isThrownBy(() -> config.requireUsable(Settings.METADATA_ADDRESSES));
   }
 
   /** Like a name with an underscore, 127.1 is no host of a URL. It needs no name server. */
