@@ -3,8 +3,8 @@ package io.raftlessons.core;
 import io.raftlessons.runtime.Disk;
 import io.raftlessons.runtime.EventLoop;
 import io.raftlessons.runtime.Host;
+import io.raftlessons.runtime.PeerIdentity;
 import io.raftlessons.runtime.Transport;
-import io.raftlessons.runtime.Transport.Identity;
 import io.raftlessons.sim.FreshStrings;
 import io.raftlessons.wire.Envelope;
 import java.time.Duration;
@@ -168,7 +168,7 @@ public abstract class TestHost implements Host {
   public long storage;
 
   /** Returns who answers at an address. */
-  public Function<String, CompletableFuture<Optional<Identity>>> identities =
+  public Function<String, CompletableFuture<Optional<PeerIdentity>>> identities =
       address -> CompletableFuture.completedFuture(Optional.empty());
 
   @Override
@@ -190,7 +190,7 @@ public abstract class TestHost implements Host {
       }
 
       @Override
-      public CompletableFuture<Optional<Identity>> identify(
+      public CompletableFuture<Optional<PeerIdentity>> identify(
           String id, String address, Duration limit) {
         return identities.apply(address);
       }

@@ -2,8 +2,8 @@ package io.raftlessons.membership;
 
 import io.raftlessons.core.RaftConfig;
 import io.raftlessons.core.Step;
+import io.raftlessons.runtime.PeerIdentity;
 import io.raftlessons.runtime.Transport;
-import io.raftlessons.runtime.Transport.Identity;
 import io.raftlessons.wire.Server;
 import java.time.Duration;
 import java.util.Optional;
@@ -55,19 +55,19 @@ final class MoveCheck {
     return latest;
   }
 
-  private CompletableFuture<Optional<Identity>> identify(
+  private CompletableFuture<Optional<PeerIdentity>> identify(
       String id, String address, Duration limit) {
     if (transport == null) {
       return nobody();
     }
-    CompletableFuture<Optional<Identity>> answer = transport.identify(id, address, limit);
+    CompletableFuture<Optional<PeerIdentity>> answer = transport.identify(id, address, limit);
     if (!answer.isDone()) {
       var unused = answer.whenComplete((identity, failure) -> wakeUp.run());
     }
     return answer;
   }
 
-  private static CompletableFuture<Optional<Identity>> nobody() {
+  private static CompletableFuture<Optional<PeerIdentity>> nobody() {
     return CompletableFuture.completedFuture(Optional.empty());
   }
 
@@ -77,8 +77,8 @@ final class MoveCheck {
     private final Server member;
     private final String address;
     private final boolean isOfLeader;
-    private final CompletableFuture<Optional<Identity>> atNewAddress;
-    private final CompletableFuture<Optional<Identity>> atOldAddress;
+    private final CompletableFuture<Optional<PeerIdentity>> atNewAddress;
+    private final CompletableFuture<Optional<PeerIdentity>> atOldAddress;
 
     private Move(Step step, long requestId, Server member, String address, long deadline) {
       this.requestId = requestId;
@@ -104,18 +104,18 @@ final class MoveCheck {
     }
 
     /** Returns what shows that a process is not the member; empty if it may be the member. */
-    private Optional<String> difference(Identity found) {
+    private Optional<String> difference(PeerIdentity found) {
       if (hasAnotherDisk(found)) {
         return Optional.of("has another disk");
       }
       // A process with another disk is not the member, although it has the member's address.
-      Optional<Identity> running = atOldAddress.join().filter(old -> !hasAnotherDisk(old));
+      Optional<PeerIdentity> running = atOldAddress.join().filter(old -> !hasAnotherDisk(old));
       boolean isSecond =
           isOfLeader || running.filter(old -> old.process() != found.process()).isPresent();
       return isSecond ? Optional.of("is a second process") : Optional.empty();
     }
 
-    private boolean hasAnotherDisk(Identity found) {
+    private boolean hasAnotherDisk(PeerIdentity found) {
       long expected = disks.expectedDisk(member);
       return expected != 0 && found.storage() != 0 && found.storage() != expected;
     }

@@ -3,7 +3,7 @@ package io.raftlessons.membership;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlessons.runtime.Transport.Identity;
+import io.raftlessons.runtime.PeerIdentity;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -25,7 +25,7 @@ class CopiedIdTest {
   /** Servers up to version 0.12 do not name their disk. */
   private static final long UNKNOWN_DISK = 0;
 
-  private final Map<String, Identity> answers = new TreeMap<>();
+  private final Map<String, PeerIdentity> answers = new TreeMap<>();
   private ManualGroup group;
   private MembershipNode leader;
 
@@ -38,7 +38,7 @@ class CopiedIdTest {
     member = group.followers().get(0);
     group.host(leader.id()).identities =
         address -> CompletableFuture.completedFuture(Optional.ofNullable(answers.get(address)));
-    answers.put(member, new Identity(FIRST_PROCESS, diskOf(member)));
+    answers.put(member, new PeerIdentity(FIRST_PROCESS, diskOf(member)));
   }
 
   private long diskOf(String id) {
@@ -67,7 +67,7 @@ class CopiedIdTest {
   @ValueSource(ints = {2, 3})
   void newMachineWithTheIdOfAVoterIsRefused(int voters) throws IOException {
     start(voters);
-    answers.put(NEW, new Identity(SECOND_PROCESS, EMPTY_DISK));
+    answers.put(NEW, new PeerIdentity(SECOND_PROCESS, EMPTY_DISK));
     assertRefused(member, "has another disk");
   }
 
@@ -77,7 +77,7 @@ class CopiedIdTest {
     group.kill(member);
     answers.remove(member);
     group.run(1_000);
-    answers.put(NEW, new Identity(SECOND_PROCESS, EMPTY_DISK));
+    answers.put(NEW, new PeerIdentity(SECOND_PROCESS, EMPTY_DISK));
     assertRefused(member, "has another disk");
   }
 
@@ -87,24 +87,24 @@ class CopiedIdTest {
     group.start("s3");
     group.await(leader.addNonvoter("s3", "s3", 0, TIMEOUT));
     group.run(100);
-    answers.put(NEW, new Identity(SECOND_PROCESS, EMPTY_DISK));
+    answers.put(NEW, new PeerIdentity(SECOND_PROCESS, EMPTY_DISK));
     assertRefused("s3", "has another disk");
   }
 
   @Test
   void newMachineWithTheIdOfTheLeaderIsRefused() throws IOException {
     start(3);
-    answers.put(NEW, new Identity(0, UNKNOWN_DISK));
+    answers.put(NEW, new PeerIdentity(0, UNKNOWN_DISK));
     assertRefused(leader.id(), "is a second process");
   }
 
   @Test
   void secondProcessIsRefusedWhileTheMemberRuns() throws IOException {
     start(3);
-    answers.put(NEW, new Identity(SECOND_PROCESS, diskOf(member)));
+    answers.put(NEW, new PeerIdentity(SECOND_PROCESS, diskOf(member)));
     assertRefused(member, "is a second process");
-    answers.put(member, new Identity(FIRST_PROCESS, UNKNOWN_DISK));
-    answers.put(NEW, new Identity(SECOND_PROCESS, UNKNOWN_DISK));
+    answers.put(member, new PeerIdentity(FIRST_PROCESS, UNKNOWN_DISK));
+    answers.put(NEW, new PeerIdentity(SECOND_PROCESS, UNKNOWN_DISK));
     assertRefused(member, "is a second process");
   }
 
@@ -113,22 +113,22 @@ class CopiedIdTest {
   void serverThatHasMovedWithItsDiskGetsItsNewAddress(boolean namesDisk) throws IOException {
     start(3);
     answers.remove(member);
-    answers.put(NEW, new Identity(SECOND_PROCESS, namesDisk ? diskOf(member) : UNKNOWN_DISK));
+    answers.put(NEW, new PeerIdentity(SECOND_PROCESS, namesDisk ? diskOf(member) : UNKNOWN_DISK));
     assertMoves(member, NEW);
   }
 
   @Test
   void serverWithAnotherDiskAtTheOldAddressDoesNotPreventAMove() throws IOException {
     start(3);
-    answers.put(member, new Identity(SECOND_PROCESS, EMPTY_DISK));
-    answers.put(NEW, new Identity(FIRST_PROCESS, diskOf(member)));
+    answers.put(member, new PeerIdentity(SECOND_PROCESS, EMPTY_DISK));
+    answers.put(NEW, new PeerIdentity(FIRST_PROCESS, diskOf(member)));
     assertMoves(member, NEW);
   }
 
   @Test
   void runningServerGetsANewName() throws IOException {
     start(3);
-    answers.put(NEW, new Identity(FIRST_PROCESS, diskOf(member)));
+    answers.put(NEW, new PeerIdentity(FIRST_PROCESS, diskOf(member)));
     assertMoves(member, NEW);
   }
 
@@ -138,7 +138,7 @@ class CopiedIdTest {
     assertMoves(member, NEW);
     group.stores.remove(member);
     group.start(member);
-    answers.put(NEW, new Identity(SECOND_PROCESS, UNKNOWN_DISK));
+    answers.put(NEW, new PeerIdentity(SECOND_PROCESS, UNKNOWN_DISK));
     group.run(100);
     assertMoves(member, member);
   }
@@ -146,7 +146,7 @@ class CopiedIdTest {
   @Test
   void laterChangeWaitsUntilTheNewAddressHasAnswered() throws IOException {
     start(3);
-    CompletableFuture<Optional<Identity>> answer = new CompletableFuture<>();
+    CompletableFuture<Optional<PeerIdentity>> answer = new CompletableFuture<>();
     group.host(leader.id()).identities = address -> answer;
     CompletableFuture<ChangeResult> move = leader.addVoter(member, NEW, 0, TIMEOUT);
     CompletableFuture<ChangeResult> removal = leader.removeServer(member, 0, TIMEOUT);

@@ -1,6 +1,5 @@
 package io.raftlessons.runtime;
 
-import io.raftlessons.runtime.Transport.Identity;
 import io.raftlessons.wire.FrameAck;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -17,7 +16,7 @@ final class AddressProbe {
   private final StreamLayer layer;
   private final Address target;
   private final StreamHeader hello;
-  private final CompletableFuture<Optional<Identity>> result = new CompletableFuture<>();
+  private final CompletableFuture<Optional<PeerIdentity>> result = new CompletableFuture<>();
 
   /** One attempt for each IP address of the target's host, until that attempt fails. */
   private final List<Attempt> attempts = new ArrayList<>();
@@ -29,7 +28,7 @@ final class AddressProbe {
   }
 
   /** Begins to connect, and returns the result that {@link Transport#identify} describes. */
-  CompletableFuture<Optional<Identity>> start(HostResolver resolver, Duration limit) {
+  CompletableFuture<Optional<PeerIdentity>> start(HostResolver resolver, Duration limit) {
     NetworkThread thread = layer.thread();
     thread.post(() -> thread.schedule(limit.toNanos(), () -> finish(Optional.empty())));
     var unused =
@@ -58,7 +57,7 @@ final class AddressProbe {
     }
   }
 
-  private void finish(Optional<Identity> identity) {
+  private void finish(Optional<PeerIdentity> identity) {
     if (result.complete(identity)) {
       List.copyOf(attempts).forEach(Attempt::close);
     }
@@ -96,7 +95,7 @@ final class AddressProbe {
 
     @Override
     public void alive(FrameAck ack) {
-      finish(Optional.of(new Identity(process, ack.getStorage())));
+      finish(Optional.of(new PeerIdentity(process, ack.getStorage())));
     }
 
     @Override
@@ -106,7 +105,7 @@ final class AddressProbe {
     public void ended(StreamEnd end) {
       // Only a process with the wanted id names its number in a refusal, or has the caller's id.
       if (process != 0 || end.reason().equals(PeerService.idOfCaller(hello.from()))) {
-        finish(Optional.of(new Identity(process, 0)));
+        finish(Optional.of(new PeerIdentity(process, 0)));
       }
       close();
       if (attempts.isEmpty()) {

@@ -246,7 +246,8 @@ public abstract class NetworkTransport implements Transport {
 
   /** {@inheritDoc} This transport waits for at most {@code aliveTimeout}. */
   @Override
-  public CompletableFuture<Optional<Identity>> identify(String id, String address, Duration limit) {
+  public CompletableFuture<Optional<PeerIdentity>> identify(
+      String id, String address, Duration limit) {
     Optional<Address> target = Address.of(address);
     if (target.isEmpty() || !started || closed) {
       return CompletableFuture.completedFuture(Optional.empty());

@@ -35,14 +35,6 @@ public interface Transport extends AutoCloseable {
   }
 
   /**
-   * The process that answers under a server's id at some address.
-   *
-   * @param process a number that differs between any two processes; 0 if unknown
-   * @param storage the id of the disk on which the process keeps its state; 0 if unknown
-   */
-  record Identity(long process, long storage) {}
-
-  /**
    * Sends a message to {@code envelope.getTo()}. Drops it if the peer is unknown or unreachable, or
    * if its queue is full.
    */
@@ -79,7 +71,7 @@ public interface Transport extends AutoCloseable {
    * @return a future that never fails. Its result is empty if no process answers in time, if this
    *     server itself answers, or if the transport cannot find out
    */
-  default CompletableFuture<Optional<Identity>> identify(
+  default CompletableFuture<Optional<PeerIdentity>> identify(
       String id, String address, Duration limit) {
     return CompletableFuture.completedFuture(Optional.empty());
   }

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
-import io.raftlessons.runtime.Transport.Identity;
 import io.raftlessons.wire.Envelope;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -206,8 +205,8 @@ abstract class HandshakeContract extends NetworkFixture {
     List<Envelope> received = collect(b);
     connect(a, "b", b);
 
-    Identity real = identify(a, "b", b.advertisedAddress()).orElseThrow();
-    Identity other = identify(a, "b", copy.advertisedAddress()).orElseThrow();
+    PeerIdentity real = identify(a, "b", b.advertisedAddress()).orElseThrow();
+    PeerIdentity other = identify(a, "b", copy.advertisedAddress()).orElseThrow();
 
     assertThat(List.of(real.storage(), other.storage())).containsExactly(7L, 8L);
     assertThat(other.process()).isNotEqualTo(real.process());
@@ -246,7 +245,7 @@ abstract class HandshakeContract extends NetworkFixture {
     }
   }
 
-  private static Optional<Identity> identify(Transport from, String id, String address) {
+  private static Optional<PeerIdentity> identify(Transport from, String id, String address) {
     return from.identify(id, address, SOON).join();
   }
 

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.raftlessons.runtime.Disk;
 import io.raftlessons.runtime.EventLoop;
 import io.raftlessons.runtime.Host;
+import io.raftlessons.runtime.PeerIdentity;
 import io.raftlessons.runtime.Transport;
 import io.raftlessons.wire.Envelope;
 import java.time.Duration;
@@ -195,7 +196,7 @@ public final class SimHost implements Host {
     }
 
     @Override
-    public CompletableFuture<Optional<Identity>> identify(
+    public CompletableFuture<Optional<PeerIdentity>> identify(
         String id, String address, Duration limit) {
       return world.identify(address);
     }

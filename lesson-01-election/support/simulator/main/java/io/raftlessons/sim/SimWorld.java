@@ -4,7 +4,7 @@ import io.raftlessons.core.Effects;
 import io.raftlessons.core.RaftCore;
 import io.raftlessons.core.Role;
 import io.raftlessons.core.StepObserver;
-import io.raftlessons.runtime.Transport.Identity;
+import io.raftlessons.runtime.PeerIdentity;
 import io.raftlessons.wire.Envelope;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -55,7 +55,7 @@ public final class SimWorld {
   private int copies;
 
   /** The machines that use the id of a server but are not this server, by address. */
-  private final Map<String, Identity> strangers = new TreeMap<>();
+  private final Map<String, PeerIdentity> strangers = new TreeMap<>();
 
   private final ReachCounters reach = new ReachCounters();
   private final DecisionFilter decisions = new DecisionFilter();
@@ -302,17 +302,17 @@ public final class SimWorld {
    * Lets a machine answer at an address when a server asks who is there. Messages go to ids and not
    * to addresses, so the machine receives none.
    */
-  public void answerAt(String address, Identity machine) {
+  public void answerAt(String address, PeerIdentity machine) {
     strangers.put(address, machine);
   }
 
   /** Returns the machine that {@link #answerAt} has put at an address; empty if there is none. */
-  CompletableFuture<Optional<Identity>> identify(String address) {
-    Identity machine = strangers.get(address);
+  CompletableFuture<Optional<PeerIdentity>> identify(String address) {
+    PeerIdentity machine = strangers.get(address);
     if (machine == null) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
-    CompletableFuture<Optional<Identity>> answer = new CompletableFuture<>();
+    CompletableFuture<Optional<PeerIdentity>> answer = new CompletableFuture<>();
     after(HANDSHAKE_NANOS, () -> answer.complete(Optional.of(machine)));
     return answer;
   }

@@ -2,7 +2,7 @@ package io.raftlessons.membership.sim;
 
 import io.raftlessons.membership.Change;
 import io.raftlessons.membership.Configurations;
-import io.raftlessons.runtime.Transport.Identity;
+import io.raftlessons.runtime.PeerIdentity;
 import io.raftlessons.sim.SimRandom;
 import io.raftlessons.sim.SimWorld;
 import io.raftlessons.sim.Violation;
@@ -63,7 +63,7 @@ final class CopiedIds {
     Change change =
         random.chance(0.5) ? new Change.AddVoter(id, address) : new Change.AddNonvoter(id, address);
     if (!setting.disks().forbids(change) && world.fault("a new machine has the id " + id)) {
-      world.answerAt(address, new Identity(machines, machines));
+      world.answerAt(address, new PeerIdentity(machines, machines));
       operator
           .change(called.id(), called, change, 0, 3_000 * MILLI)
           .whenComplete((done, failure) -> countRefusal(failure));

@@ -4,6 +4,7 @@ import io.raftlessons.cluster.group.Place;
 import io.raftlessons.runtime.Disk;
 import io.raftlessons.runtime.EventLoop;
 import io.raftlessons.runtime.Host;
+import io.raftlessons.runtime.PeerIdentity;
 import io.raftlessons.runtime.Transport;
 import io.raftlessons.wire.Configuration;
 import io.raftlessons.wire.Envelope;
@@ -147,7 +148,8 @@ public final class SharedTransport implements Transport {
   }
 
   @Override
-  public CompletableFuture<Optional<Identity>> identify(String id, String address, Duration limit) {
+  public CompletableFuture<Optional<PeerIdentity>> identify(
+      String id, String address, Duration limit) {
     return transport.identify(id, address, limit);
   }
 

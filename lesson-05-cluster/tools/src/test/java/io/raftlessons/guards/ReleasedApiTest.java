@@ -3,6 +3,7 @@ package io.raftlessons.guards;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.runtime.Internal;
+import io.raftlessons.runtime.Transport;
 import java.util.List;
 import javassist.ClassPool;
 import javassist.CtClass;
@@ -40,6 +41,12 @@ class ReleasedApiTest {
             and give a new method of an interface a default body.""",
             version)
         .isEmpty();
+  }
+
+  /** In a class that implements an interface, a nested type hides the user's type of that name. */
+  @Test
+  void transportGetsNoFurtherNestedType() {
+    assertThat(Transport.class.getClasses()).containsExactly(Transport.Demands.class);
   }
 
   @Test
