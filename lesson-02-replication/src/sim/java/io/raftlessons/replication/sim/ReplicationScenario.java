@@ -153,6 +153,8 @@ public final class ReplicationScenario implements Scenario {
      */
     private final SimRandom slowness;
 
+    private boolean faultsHaveEnded;
+
     ReplicationRun(long seed) {
       random = new SimRandom(~seed);
       slowness = new SimRandom(seed * 31 + 11);
@@ -179,7 +181,9 @@ public final class ReplicationScenario implements Scenario {
       CountingMachine machine = new CountingMachine();
       RaftConfig config = RaftConfig.defaults(host.id());
       StateMachine driven =
-          extra == Extra.SLOW_MACHINES ? new SlowMachine(machine, host, slowness.split()) : machine;
+          extra == Extra.SLOW_MACHINES
+              ? new SlowMachine(machine, host, slowness.split(), () -> !faultsHaveEnded)
+              : machine;
       SimServer server =
           servers.start(config, stores.bounds(), ids, opened, driven, host, observer);
       service.started(host.id(), server, machine);
@@ -209,6 +213,7 @@ public final class ReplicationScenario implements Scenario {
       world.throwNoMoreErrors();
       world.runUntil(nemesis.stop());
       clocks.stop();
+      faultsHaveEnded = true;
       long healed = world.now();
       service.checkLiveness(healed);
       service.end();

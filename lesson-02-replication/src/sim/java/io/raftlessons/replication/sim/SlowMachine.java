@@ -6,6 +6,7 @@ import io.raftlessons.sim.SimRandom;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /** A state machine that needs some time for each batch, and sometimes several seconds. */
 final class SlowMachine implements StateMachine {
@@ -14,17 +15,23 @@ final class SlowMachine implements StateMachine {
   private final StateMachine machine;
   private final SimHost host;
   private final SimRandom random;
+  private final BooleanSupplier mayStall;
 
-  SlowMachine(StateMachine machine, SimHost host, SimRandom random) {
+  /**
+   * @param mayStall whether a batch may take seconds. A stall is a fault: with further stalls, no
+   *     time limit would hold for a server that is far behind
+   */
+  SlowMachine(StateMachine machine, SimHost host, SimRandom random, BooleanSupplier mayStall) {
     this.machine = machine;
     this.host = host;
     this.random = random;
+    this.mayStall = mayStall;
   }
 
   @Override
   public List<byte[]> apply(List<Command> batch) {
     long nanos =
-        random.chance(0.02)
+        mayStall.getAsBoolean() && random.chance(0.02)
             ? random.between(500 * MILLI, 3_000 * MILLI)
             : random.between(0, 5 * MILLI);
     host.busy("apply", nanos);

@@ -74,9 +74,7 @@ class SlowMachinesTest {
   @Tag("slow")
   @Tag(SeededRuns.TAG)
   void slowStateMachinesLoseNothingAndMemoryStaysWithinItsLimit(TestInfo test) {
-    ReplicationScenario scenario =
-        new ReplicationScenario(ElectionParts.ELECTION, this::create, ReplicationParts.READS)
-            .withSlowMachines();
+    ReplicationScenario scenario = scenario();
     SeededRuns.Simulation simulation =
         seed -> {
           servers.clear();
@@ -91,5 +89,20 @@ class SlowMachinesTest {
           .as("largest number of entries that a state machine was behind")
           .isGreaterThan(50);
     }
+  }
+
+  /** In this seed, further stalls would keep the leader behind for longer than the time limit. */
+  @Test
+  @Tag("slow")
+  void machineThatIsFarBehindCatchesUpAfterTheFaults() {
+    Scenario.Run run = scenario().prepare(595_391_187_013L);
+    run.world().after(0, () -> look(run.world()));
+    run.play();
+    assertThat(most).as("entries that a state machine was behind").isGreaterThan(50);
+  }
+
+  private ReplicationScenario scenario() {
+    return new ReplicationScenario(ElectionParts.ELECTION, this::create, ReplicationParts.READS)
+        .withSlowMachines();
   }
 }
