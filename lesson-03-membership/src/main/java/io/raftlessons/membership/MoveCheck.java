@@ -100,7 +100,7 @@ final class MoveCheck {
 
     /** Returns why the move must fail; empty if it is allowed. Needs {@link #isChecked}. */
     Optional<String> refusal() {
-      return atNewAddress.join().flatMap(this::difference).map(this::explain);
+      return atNewAddress.getNow(Optional.empty()).flatMap(this::difference).map(this::explain);
     }
 
     /** Returns what shows that a process is not the member; empty if it may be the member. */
@@ -109,7 +109,8 @@ final class MoveCheck {
         return Optional.of("has another disk");
       }
       // A process with another disk is not the member, although it has the member's address.
-      Optional<PeerIdentity> running = atOldAddress.join().filter(old -> !hasAnotherDisk(old));
+      Optional<PeerIdentity> running =
+          atOldAddress.getNow(Optional.empty()).filter(old -> !hasAnotherDisk(old));
       boolean isSecond =
           isOfLeader || running.filter(old -> old.process() != found.process()).isPresent();
       return isSecond ? Optional.of("is a second process") : Optional.empty();
