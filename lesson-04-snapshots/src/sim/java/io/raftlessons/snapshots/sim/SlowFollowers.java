@@ -110,7 +110,10 @@ final class SlowFollowers implements Check {
 
     @Override
     public SnapshotSink create(SnapshotMeta meta) throws IOException {
-      if (full.contains(id) && !meta.getId().isEmpty()) {
+      // A server must stop if it cannot store a committed restore, as it must with a full log. The
+      // fault "full disk" covers that case, and starts the server again.
+      boolean isRestore = meta.getId().endsWith("-restored");
+      if (full.contains(id) && !meta.getId().isEmpty() && !isRestore) {
         world.reach().count("snapshot refused by a full disk");
         switch (random.nextInt(3)) {
           case 0 -> throw new IOException("no space left");

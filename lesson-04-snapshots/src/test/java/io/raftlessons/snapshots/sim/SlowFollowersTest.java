@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.course.Bugs;
 import io.raftlessons.course.Rule;
+import io.raftlessons.sim.Scenario;
 import io.raftlessons.sim.SeededRuns;
 import io.raftlessons.snapshots.SnapshotParts;
 import org.junit.jupiter.api.Tag;
@@ -26,5 +27,15 @@ class SlowFollowersTest {
                   .isPositive();
               assertThat(reach.of("install finished")).isPositive();
             });
+  }
+
+  /** In this seed, a user restores a snapshot while a server has no room for those of others. */
+  @Test
+  @Tag("slow")
+  void restoreStopsNoServerThatHasNoRoomForReceivedSnapshots() {
+    Scenario.Run run =
+        SnapshotScenario.withSlowFollowers(SnapshotParts.all()).prepare(595_391_187_021L);
+    run.play();
+    assertThat(run.world().reach().of("restore done")).isPositive();
   }
 }
