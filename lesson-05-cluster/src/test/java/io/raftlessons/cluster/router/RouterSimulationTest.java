@@ -43,8 +43,19 @@ class RouterSimulationTest {
   /** A query, with the lowest value of the counter that it may return. */
   private record Read(long atLeast, CompletableFuture<Reply> answer) {}
 
+  /**
+   * The outcome of a run.
+   *
+   * @param ordinary the number of additions that were sent outside of outages and storms
+   */
   private record Result(
-      long counter, long acknowledged, long unknown, long notDone, long reads, FaultyGroup group) {}
+      long counter,
+      long ordinary,
+      long acknowledged,
+      long unknown,
+      long notDone,
+      long reads,
+      FaultyGroup group) {}
 
   @Test
   @Tag(SeededRuns.TAG)
@@ -94,7 +105,9 @@ class RouterSimulationTest {
     assertThat(result.counter())
         .as("seed %s: %s", seed, result)
         .isBetween(result.acknowledged(), result.acknowledged() + result.unknown());
-    assertThat(result.acknowledged()).as("seed %s: enough calls succeed", seed).isGreaterThan(50);
+    assertThat(result.acknowledged())
+        .as("seed %s: enough calls succeed", seed)
+        .isGreaterThanOrEqualTo(result.ordinary() / 2);
   }
 
   private static Result run(long seed, Limits limits, boolean evictions) {
@@ -104,6 +117,7 @@ class RouterSimulationTest {
     Random random = new Random(~seed);
     List<Sent> calls = new ArrayList<>();
     List<Read> reads = new ArrayList<>();
+    long ordinary = 0;
     for (int i = 0; i < 300; i++) {
       if (i % 50 == 0) {
         boolean outage = random.nextInt(6) == 0;
@@ -112,6 +126,7 @@ class RouterSimulationTest {
             outage
                 ? new Faults(100, 0, 0, 0, 0, 0)
                 : storm ? new Faults(0, 0, 0, 100, 0, 0) : Faults.MANY;
+        ordinary += outage || storm ? 0 : 50;
       }
       boolean keyed = random.nextInt(4) == 0;
       Optional<String> key = keyed ? Optional.of("key-" + i) : Optional.empty();
@@ -180,6 +195,7 @@ class RouterSimulationTest {
     loop.advance(DEADLINE);
     return new Result(
         Long.parseLong(counter.join().getText()),
+        ordinary,
         acknowledged,
         unknown,
         notDone,
