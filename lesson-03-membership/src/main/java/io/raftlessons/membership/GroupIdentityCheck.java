@@ -31,9 +31,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class GroupIdentityCheck {
   private final HardState stored;
-  private final ConfigurationHistory history;
   private final Replication replication;
   private final BiConsumer<Step, String> memberOfOtherGroup;
+
+  /** The configurations in the log; null if a solution for version 0.2 has created this check. */
+  private final @Nullable ConfigurationHistory history;
 
   /** The id of this server's group; 0 while it is not known. */
   private long group;
@@ -47,7 +49,7 @@ final class GroupIdentityCheck {
    */
   GroupIdentityCheck(
       HardState stored,
-      ConfigurationHistory history,
+      @Nullable ConfigurationHistory history,
       Replication replication,
       BiConsumer<Step, String> memberOfOtherGroup) {
     this.stored = stored;
@@ -58,12 +60,27 @@ final class GroupIdentityCheck {
   }
 
   /**
+   * Creates a check that knows no configuration, so it accepts another id only from a voter.
+   * Students' solutions for version 0.2 call this constructor.
+   *
+   * @deprecated Use the constructor with a {@link ConfigurationHistory}.
+   */
+  @Deprecated(since = "0.13")
+  GroupIdentityCheck(
+      HardState stored, Replication replication, BiConsumer<Step, String> memberOfOtherGroup) {
+    this(stored, null, replication, memberOfOtherGroup);
+  }
+
+  /**
    * Chooses an id if the group has none. A server leads a term only once, and the id of its disk is
    * random. So no other group gets the same id, and neither does this group after a recovery.
    */
   void becameLeader(Step step) {
     if (group == 0) {
-      long origin = Configurations.checksum(Configurations.withoutHistory(history.latest()));
+      long origin =
+          history == null
+              ? 0
+              : Configurations.checksum(Configurations.withoutHistory(history.latest()));
       long unique = stored.getStorage() + stored.getLife() + step.currentTerm();
       long lowerHalf = (unique ^ (unique >>> Integer.SIZE)) & 0xFFFF_FFFFL;
       use(step, (origin << Integer.SIZE) | lowerHalf);
@@ -133,7 +150,9 @@ final class GroupIdentityCheck {
   private boolean isOfSameNewGroup(Envelope message) {
     // A leader records the disks only after a commit. They tell this group from a second one that
     // was bootstrapped with the same configuration.
-    boolean isNew = history.latest().getServersList().stream().allMatch(s -> s.getStorage() == 0);
+    boolean isNew =
+        history != null
+            && history.latest().getServersList().stream().allMatch(s -> s.getStorage() == 0);
     boolean sameOrigin = (message.getGroup() >>> Integer.SIZE) == (group >>> Integer.SIZE);
     return isNew && sameOrigin;
   }
