@@ -189,7 +189,7 @@ final class DiskIdentityCheck {
     Known before = known.get(recorded.getId());
     long expected = recorded.getStorage();
     if (expected == 0 && before != null && before.answered()) {
-      // The leader assumes that the acknowledged entries are on this disk.
+      // No disk is recorded yet. So expect the disk that has answered in this term.
       expected = before.storage();
     }
     return expected;

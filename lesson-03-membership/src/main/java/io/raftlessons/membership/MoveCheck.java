@@ -86,10 +86,10 @@ final class MoveCheck {
       this.address = address;
       String id = member.getId();
       isOfLeader = id.equals(step.self());
-      // A machine that is turned off does not answer at all, and the move needs time too.
+      // The probe gets half of the remaining time, so that a move to a silent host can commit.
       Duration limit = Duration.ofNanos(Math.max(0, deadline / 2 - step.now() / 2));
       atNewAddress = identify(id, address, limit);
-      // After a wrong move, a refused server has the old address. It must not keep the member out.
+      // A refused server at the old address is not the member, and must not block the move.
       boolean isHealthy = step.now() - step.heardAt(id) < runningNanos && !refusals.suspects(id);
       atOldAddress = isHealthy && !isOfLeader ? identify(id, member.getAddress(), limit) : nobody();
     }

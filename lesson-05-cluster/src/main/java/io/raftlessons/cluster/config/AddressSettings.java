@@ -10,7 +10,7 @@ import java.util.function.Function;
 final class AddressSettings {
   private AddressSettings() {}
 
-  /** Returns the first fault of an address in a value; empty for a setting without addresses. */
+  /** Returns why a setting's value has an unusable address; empty if it has no such address. */
   static Optional<String> problem(Setting<?> setting, String value) {
     if (setting.equals(Settings.BIND_ADDRESS) || setting.equals(Settings.ADVERTISED_ADDRESS)) {
       return AddressSyntax.hostProblem(value);

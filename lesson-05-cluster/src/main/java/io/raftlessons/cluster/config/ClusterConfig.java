@@ -308,7 +308,7 @@ public final class ClusterConfig {
     }
   }
 
-  /** Checks the addresses of the listeners like {@link #requireUsable}, before a node starts. */
+  /** Throws a {@link ConfigException} if the advertised or the bind address is malformed. */
   public void requireUsableListeners() {
     requireUsable(Settings.ADVERTISED_ADDRESS);
     // A listener can bind to any name that the system resolves, also to one with an underscore.
