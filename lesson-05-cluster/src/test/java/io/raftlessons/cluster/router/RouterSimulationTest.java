@@ -120,8 +120,10 @@ class RouterSimulationTest {
     long ordinary = 0;
     for (int i = 0; i < 300; i++) {
       if (i % 50 == 0) {
-        boolean outage = random.nextInt(6) == 0;
-        boolean storm = random.nextInt(6) == 0;
+        // The last phase is always ordinary, so that every seed requires successful calls.
+        boolean last = i == 250;
+        boolean outage = random.nextInt(6) == 0 && !last;
+        boolean storm = random.nextInt(6) == 0 && !last;
         group.faults =
             outage
                 ? new Faults(100, 0, 0, 0, 0, 0)
