@@ -25,6 +25,10 @@ import java.util.TreeSet;
 final class SlowFollowers implements Check {
   private static final long MILLI = 1_000_000;
   private static final long STREAM = 0x736C6F77L;
+  private static final String NO_SPACE = "no space left for ";
+
+  /** The end of the id of each snapshot that a restore has created. */
+  private static final String RESTORED = "-restored";
 
   private final SimWorld world;
   private final SimRandom random;
@@ -84,6 +88,21 @@ final class SlowFollowers implements Check {
     full.remove(id);
   }
 
+  /**
+   * Returns whether the server has stopped because it could not store a restore, and restarts it in
+   * that case. A server must not skip a committed restore. No other refused snapshot may stop it.
+   */
+  boolean restartAfterRefusedRestore(String id, Throwable cause) {
+    String message = String.valueOf(cause.getMessage());
+    if (!message.contains(NO_SPACE) || !message.endsWith(RESTORED)) {
+      return false;
+    }
+    world.reach().count("server stopped because it could not store a restore");
+    world.after(0, () -> world.crash(id));
+    world.after(random.between(100 * MILLI, 1_000 * MILLI), () -> world.start(id));
+    return true;
+  }
+
   /** Returns the index up to which a server has deleted its log. */
   long cutTo(String id) {
     return cuts.getOrDefault(id, 0L);
@@ -110,16 +129,13 @@ final class SlowFollowers implements Check {
 
     @Override
     public SnapshotSink create(SnapshotMeta meta) throws IOException {
-      // A server must stop if it cannot store a committed restore, as it must with a full log. The
-      // fault "full disk" covers that case, and starts the server again.
-      boolean isRestore = meta.getId().endsWith("-restored");
-      if (full.contains(id) && !meta.getId().isEmpty() && !isRestore) {
+      if (full.contains(id) && !meta.getId().isEmpty()) {
         world.reach().count("snapshot refused by a full disk");
+        String why = NO_SPACE + meta.getId();
         switch (random.nextInt(3)) {
-          case 0 -> throw new IOException("no space left");
-          case 1 ->
-              throw new IllegalStateException("no space left, reported as an unchecked exception");
-          default -> throw new AssertionError("no space left, reported as an Error");
+          case 0 -> throw new IOException(why);
+          case 1 -> throw new IllegalStateException(why);
+          default -> throw new AssertionError(why);
         }
       }
       return store.create(meta);

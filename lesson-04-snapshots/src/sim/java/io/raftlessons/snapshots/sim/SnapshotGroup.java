@@ -199,7 +199,8 @@ final class SnapshotGroup implements SimGroup {
 
   @Override
   public boolean mayStop(String server, Throwable cause) {
-    return faults.mayStop(server, cause);
+    return faults.mayStop(server, cause)
+        || (slow != null && slow.restartAfterRefusedRestore(server, cause));
   }
 
   /**

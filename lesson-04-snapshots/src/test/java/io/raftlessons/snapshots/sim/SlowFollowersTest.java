@@ -29,13 +29,15 @@ class SlowFollowersTest {
             });
   }
 
-  /** In this seed, a user restores a snapshot while a server has no room for those of others. */
+  /** In this seed, a user restores a snapshot while a server has no room for it. */
   @Test
   @Tag("slow")
-  void restoreStopsNoServerThatHasNoRoomForReceivedSnapshots() {
+  void serverWithoutRoomForRestoreStopsAndCatchesUpAfterRestart() {
     Scenario.Run run =
         SnapshotScenario.withSlowFollowers(SnapshotParts.all()).prepare(595_391_187_021L);
     run.play();
+    assertThat(run.world().reach().of("server stopped because it could not store a restore"))
+        .isPositive();
     assertThat(run.world().reach().of("restore done")).isPositive();
   }
 }
