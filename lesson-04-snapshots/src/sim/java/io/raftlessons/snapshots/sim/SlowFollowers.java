@@ -38,6 +38,7 @@ final class SlowFollowers implements Check {
   private final Map<String, Long> cuts = new TreeMap<>();
 
   private boolean active = true;
+  private long lastRefusalAt;
 
   SlowFollowers(SimWorld world) {
     this.world = world;
@@ -103,6 +104,11 @@ final class SlowFollowers implements Check {
     return true;
   }
 
+  /** Returns when a store last refused a snapshot; 0 if none has. */
+  long lastRefusalAt() {
+    return lastRefusalAt;
+  }
+
   /** Returns the index up to which a server has deleted its log. */
   long cutTo(String id) {
     return cuts.getOrDefault(id, 0L);
@@ -131,6 +137,7 @@ final class SlowFollowers implements Check {
     public SnapshotSink create(SnapshotMeta meta) throws IOException {
       if (full.contains(id) && !meta.getId().isEmpty()) {
         world.reach().count("snapshot refused by a full disk");
+        lastRefusalAt = world.now();
         String why = NO_SPACE + meta.getId();
         switch (random.nextInt(3)) {
           case 0 -> throw new IOException(why);

@@ -40,6 +40,9 @@ final class SnapshotGroup implements SimGroup {
   private static final long MILLI = 1_000_000;
   private static final long LIVENESS_BOUND = 20_000 * MILLI;
 
+  /** The longest time from the start of an attempt to send a snapshot until its refusal. */
+  private static final long ATTEMPT = 30 * MILLI;
+
   private final SnapshotScenario.Parts parts;
   private final Setting setting;
   private final SimWorld world;
@@ -245,6 +248,12 @@ final class SnapshotGroup implements SimGroup {
     if (late.isEmpty()) {
       return;
     }
+    if (slow != null && somebodyRestores) {
+      // If the member got the restore from the log while it has no room, it would stop.
+      long restored = setting.logs().committed();
+      world.runUntil(
+          world.now() + LIVENESS_BOUND, () -> setting.logs().handedOut(late) >= restored);
+    }
     world.note(late + " is cut off until it needs a snapshot");
     cutOff(late);
     compactLogsPast(late, setting.logs().lastIndex(late));
@@ -284,23 +293,38 @@ final class SnapshotGroup implements SimGroup {
             world.now() + LIVENESS_BOUND,
             () -> world.reach().of("snapshot refused by a full disk") > refused);
     if (asked) {
-      long committed = setting.logs().committed();
-      compactLogsPast(late, committed);
-      for (String id : world.ids()) {
-        if (leads(id) && slow.cutTo(id) < committed) {
-          throw new Violation(
-              "LogIsBounded",
-              String.format(
-                  Locale.ROOT,
-                  "%s keeps its log from entry %d on for %s, which cannot store a snapshot",
-                  id,
-                  slow.cutTo(id),
-                  late));
-        }
-      }
-      world.reach().count("log shortened although a follower waits for a snapshot");
+      checkLogIsShortened(late, slow);
     }
     slow.clear(late);
+  }
+
+  private void checkLogIsShortened(String late, SlowFollowers slow) {
+    long committed = setting.logs().committed();
+    compactLogsPast(late, committed);
+    for (String id : world.ids()) {
+      long cut = slow.cutTo(id);
+      if (leads(id) && cut < committed) {
+        checkAttemptIsUnderWay(id, cut, late, slow);
+        return;
+      }
+    }
+    world.reach().count("log shortened although a follower waits for a snapshot");
+  }
+
+  /** A leader may keep its log during a new attempt to send a snapshot, which might succeed. */
+  private void checkAttemptIsUnderWay(String leader, long cut, String late, SlowFollowers slow) {
+    long now = world.now();
+    if (!world.runUntil(now + ATTEMPT, () -> slow.lastRefusalAt() >= now - ATTEMPT)) {
+      throw new Violation(
+          "LogIsBounded",
+          String.format(
+              Locale.ROOT,
+              "%s keeps its log from entry %d on for %s, which cannot store a snapshot",
+              leader,
+              cut,
+              late));
+    }
+    world.reach().count("log kept during an attempt to send a snapshot");
   }
 
   /** Waits until the others have committed {@code index} and have taken their snapshots. */

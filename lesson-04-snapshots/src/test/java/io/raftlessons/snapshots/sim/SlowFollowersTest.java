@@ -29,6 +29,17 @@ class SlowFollowersTest {
             });
   }
 
+  /** In this seed, the leader takes its snapshot during a new attempt to send an older one. */
+  @Test
+  @Tag("slow")
+  void leaderMayKeepItsLogDuringAnAttempt() {
+    Scenario.Run run =
+        SnapshotScenario.withSlowFollowers(SnapshotParts.all()).prepare(595_391_187_195L);
+    run.play();
+    assertThat(run.world().reach().of("log kept during an attempt to send a snapshot"))
+        .isPositive();
+  }
+
   /** In this seed, a user restores a snapshot while a server has no room for it. */
   @Test
   @Tag("slow")
