@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The servers of this lesson in the simulation of lesson 3. */
@@ -39,9 +40,10 @@ final class SnapshotGroup implements SimGroup {
 
   private static final long MILLI = 1_000_000;
   private static final long LIVENESS_BOUND = 20_000 * MILLI;
+  private static final int ROUNDS_TO_SHORTEN = 3;
 
   /** The longest time from the start of an attempt to send a snapshot until its refusal. */
-  private static final long ATTEMPT = 30 * MILLI;
+  private static final long ATTEMPT = 10 * MILLI;
 
   private final SnapshotScenario.Parts parts;
   private final Setting setting;
@@ -298,33 +300,39 @@ final class SnapshotGroup implements SimGroup {
     slow.clear(late);
   }
 
+  /**
+   * Checks that the leader shortens its log. A leader may keep its log during a new attempt to send
+   * a snapshot, because the attempt might succeed. The check is then repeated after the refusal.
+   */
   private void checkLogIsShortened(String late, SlowFollowers slow) {
-    long committed = setting.logs().committed();
-    compactLogsPast(late, committed);
-    for (String id : world.ids()) {
-      long cut = slow.cutTo(id);
-      if (leads(id) && cut < committed) {
-        checkAttemptIsUnderWay(id, cut, late, slow);
+    for (int round = 1; ; round++) {
+      long committed = setting.logs().committed();
+      compactLogsPast(late, committed);
+      Optional<String> keeper =
+          world.ids().stream().filter(id -> leads(id) && slow.cutTo(id) < committed).findFirst();
+      if (keeper.isEmpty()) {
+        world.reach().count("log shortened although a follower waits for a snapshot");
         return;
       }
+      long cut = slow.cutTo(keeper.get());
+      if (round == ROUNDS_TO_SHORTEN || !awaitEndOfAttempt(slow)) {
+        throw new Violation(
+            "LogIsBounded",
+            String.format(
+                Locale.ROOT,
+                "%s keeps its log from entry %d on for %s, which cannot store a snapshot",
+                keeper.get(),
+                cut,
+                late));
+      }
+      world.reach().count("log kept during an attempt to send a snapshot");
     }
-    world.reach().count("log shortened although a follower waits for a snapshot");
   }
 
-  /** A leader may keep its log during a new attempt to send a snapshot, which might succeed. */
-  private void checkAttemptIsUnderWay(String leader, long cut, String late, SlowFollowers slow) {
+  /** Returns whether an attempt has just been refused, or is refused soon. */
+  private boolean awaitEndOfAttempt(SlowFollowers slow) {
     long now = world.now();
-    if (!world.runUntil(now + ATTEMPT, () -> slow.lastRefusalAt() >= now - ATTEMPT)) {
-      throw new Violation(
-          "LogIsBounded",
-          String.format(
-              Locale.ROOT,
-              "%s keeps its log from entry %d on for %s, which cannot store a snapshot",
-              leader,
-              cut,
-              late));
-    }
-    world.reach().count("log kept during an attempt to send a snapshot");
+    return world.runUntil(now + ATTEMPT, () -> slow.lastRefusalAt() >= now - ATTEMPT);
   }
 
   /** Waits until the others have committed {@code index} and have taken their snapshots. */
