@@ -90,8 +90,10 @@ final class SlowFollowers implements Check {
   }
 
   /**
-   * Returns whether the server has stopped because it could not store a restore, and restarts it in
-   * that case. A server must not skip a committed restore. No other refused snapshot may stop it.
+   * Schedules the restart of a server that has stopped because its full disk refused a snapshot
+   * from {@code Raft.restore}. Such a stop is correct, because no server may skip a restore.
+   *
+   * @return false if the server has stopped for another cause, and is not restarted
    */
   boolean restartAfterRefusedRestore(String id, Throwable cause) {
     String message = String.valueOf(cause.getMessage());
@@ -104,7 +106,7 @@ final class SlowFollowers implements Check {
     return true;
   }
 
-  /** Returns when a store last refused a snapshot; 0 if none has. */
+  /** Returns the virtual time at which a full disk last refused a snapshot; 0 if none has. */
   long lastRefusalAt() {
     return lastRefusalAt;
   }

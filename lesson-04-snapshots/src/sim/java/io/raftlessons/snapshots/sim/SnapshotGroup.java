@@ -40,10 +40,12 @@ final class SnapshotGroup implements SimGroup {
 
   private static final long MILLI = 1_000_000;
   private static final long LIVENESS_BOUND = 20_000 * MILLI;
+
+  /** How many rounds of snapshots a leader gets to shorten its log before the run fails. */
   private static final int ROUNDS_TO_SHORTEN = 3;
 
-  /** The longest time from the start of an attempt to send a snapshot until its refusal. */
-  private static final long ATTEMPT = 10 * MILLI;
+  /** The most nanoseconds from a leader's offer of a snapshot until a full follower refuses it. */
+  private static final long OFFER_NANOS = 10 * MILLI;
 
   private final SnapshotScenario.Parts parts;
   private final Setting setting;
@@ -251,10 +253,8 @@ final class SnapshotGroup implements SimGroup {
       return;
     }
     if (slow != null && somebodyRestores) {
-      // If the member got the restore from the log while it has no room, it would stop.
-      long restored = setting.logs().committed();
-      world.runUntil(
-          world.now() + LIVENESS_BOUND, () -> setting.logs().handedOut(late) >= restored);
+      // A server stops if it applies a restore with a full disk, so apply all restores first.
+      awaitCatchUp(late);
     }
     world.note(late + " is cut off until it needs a snapshot");
     cutOff(late);
@@ -269,6 +269,15 @@ final class SnapshotGroup implements SimGroup {
         () -> setting.logs().handedOut(late) >= setting.logs().committed());
     if (world.reach().of("install finished") > before) {
       world.reach().count("late member received a snapshot");
+    }
+  }
+
+  /** Waits until a member has handed all committed entries to its state machine. */
+  private void awaitCatchUp(String member) {
+    long committed = setting.logs().committed();
+    long until = world.now() + LIVENESS_BOUND;
+    if (!world.runUntil(until, () -> setting.logs().handedOut(member) >= committed)) {
+      throw new Violation("Liveness", member + " does not catch up:" + world.describe());
     }
   }
 
@@ -301,8 +310,10 @@ final class SnapshotGroup implements SimGroup {
   }
 
   /**
-   * Checks that the leader shortens its log. A leader may keep its log during a new attempt to send
-   * a snapshot, because the attempt might succeed. The check is then repeated after the refusal.
+   * Checks that the leader deletes old log entries although a follower with a full disk lacks them.
+   *
+   * <p>The leader offers its snapshot to that follower again and again. During an offer, the leader
+   * may keep the entries. So this method repeats a check that coincides with an offer.
    */
   private void checkLogIsShortened(String late, SlowFollowers slow) {
     for (int round = 1; ; round++) {
@@ -315,7 +326,7 @@ final class SnapshotGroup implements SimGroup {
         return;
       }
       long cut = slow.cutTo(keeper.get());
-      if (round == ROUNDS_TO_SHORTEN || !awaitEndOfAttempt(slow)) {
+      if (round == ROUNDS_TO_SHORTEN || !awaitRefusedOffer(slow)) {
         throw new Violation(
             "LogIsBounded",
             String.format(
@@ -329,10 +340,10 @@ final class SnapshotGroup implements SimGroup {
     }
   }
 
-  /** Returns whether an attempt has just been refused, or is refused soon. */
-  private boolean awaitEndOfAttempt(SlowFollowers slow) {
+  /** Returns whether the full follower refuses a snapshot within {@link #OFFER_NANOS} of now. */
+  private boolean awaitRefusedOffer(SlowFollowers slow) {
     long now = world.now();
-    return world.runUntil(now + ATTEMPT, () -> slow.lastRefusalAt() >= now - ATTEMPT);
+    return world.runUntil(now + OFFER_NANOS, () -> slow.lastRefusalAt() >= now - OFFER_NANOS);
   }
 
   /** Waits until the others have committed {@code index} and have taken their snapshots. */

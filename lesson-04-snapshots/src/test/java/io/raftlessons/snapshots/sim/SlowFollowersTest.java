@@ -29,10 +29,10 @@ class SlowFollowersTest {
             });
   }
 
-  /** In this seed, the leader takes its snapshot during a new attempt to send an older one. */
+  /** In this seed, the leader takes a snapshot just as it offers an older one to a follower. */
   @Test
   @Tag("slow")
-  void leaderMayKeepItsLogDuringAnAttempt() {
+  void leaderMayKeepItsLogWhileItOffersSnapshot() {
     Scenario.Run run =
         SnapshotScenario.withSlowFollowers(SnapshotParts.all()).prepare(595_391_187_195L);
     run.play();
@@ -40,7 +40,7 @@ class SlowFollowersTest {
         .isPositive();
   }
 
-  /** In this seed, a user restores a snapshot while a server has no room for it. */
+  /** In this seed, a user restores a backup while one server's disk is full. */
   @Test
   @Tag("slow")
   void serverWithoutRoomForRestoreStopsAndCatchesUpAfterRestart() {
