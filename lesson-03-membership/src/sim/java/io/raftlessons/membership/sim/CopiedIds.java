@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes an operator's mistake: starts a new machine with an empty disk and the id of a member, and
- * asks the leader to add it. The leader must refuse if it has recorded the real member's disk.
+ * asks the leader to add the machine. A leader that knows the member's disk id must refuse.
  */
 final class CopiedIds {
   private static final long MILLI = 1_000_000;

@@ -10,7 +10,7 @@ import java.util.function.Function;
 final class AddressSettings {
   private AddressSettings() {}
 
-  /** Returns why a setting's value has an unusable address; empty if it has no such address. */
+  /** Returns the fault of the first malformed address in a setting; empty if there is none. */
   static Optional<String> problem(Setting<?> setting, String value) {
     if (setting.equals(Settings.BIND_ADDRESS) || setting.equals(Settings.ADVERTISED_ADDRESS)) {
       return AddressSyntax.hostProblem(value);

@@ -44,7 +44,7 @@ class GraderWarningsTest {
         .endsWith(change);
   }
 
-  /** JDK 17 reports the same errors as a newer one, except that it cannot parse record patterns. */
+  /** Returns Java 21 statements with their advice. Record patterns need JDK 21 to be parsed. */
   static List<Arguments> featuresOfJava21() {
     List<Arguments> features = new ArrayList<>();
     features.add(Arguments.of("log.getLast();", "list.get(list.size() - 1)"));
