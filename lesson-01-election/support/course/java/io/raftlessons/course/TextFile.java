@@ -86,6 +86,16 @@ public record TextFile(String text, Charset charset, boolean hasMark) {
    */
   public void write(Path file, String changed) throws IOException {
     Charset target = charset.newEncoder().canEncode(changed) ? charset : UTF_8;
-    Files.write(file, ((hasMark ? MARK : "") + changed).getBytes(target));
+    FileReplacement.write(file, ((hasMark ? MARK : "") + changed).getBytes(target));
+  }
+
+  /** Creates or replaces a file in UTF-8, with the guarantees of {@link FileReplacement}. */
+  public static void writeString(Path file, String text) throws IOException {
+    FileReplacement.write(file, text.getBytes(UTF_8));
+  }
+
+  /** Does the same as {@link #writeString}, and ends each line with {@code \n}. */
+  public static void writeLines(Path file, List<String> lines) throws IOException {
+    writeString(file, lines.isEmpty() ? "" : String.join("\n", lines) + "\n");
   }
 }

@@ -1,0 +1,120 @@
+package io.raftlessons.course;
+
+import static java.nio.file.StandardCopyOption.COPY_ATTRIBUTES;
+
+import io.raftlessons.runtime.PortableFiles;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.UUID;
+
+/**
+ * Writes a user's file so that a full disk leaves the old or the new content. The file keeps its
+ * symbolic links, hard links, owner and permissions.
+ *
+ * <p>The content goes to a hidden draft, which then takes the file's name. That also survives a
+ * crash. If a rename is forbidden, or would lose a hard link or the owner, the file is overwritten
+ * once the disk has provided the room.
+ */
+public final class FileReplacement {
+  /** The attributes that a draft may be unable to copy: hard links, owner and group. */
+  private static final String IDENTITY = "unix:nlink,uid,gid";
+
+  private FileReplacement() {}
+
+  /**
+   * Creates or replaces a file, and returns when the content is on the disk.
+   *
+   * @throws IOException if the file cannot be written; the message names the file and the reason
+   */
+  public static void write(Path file, byte[] content) throws IOException {
+    try {
+      if (Files.isRegularFile(file)) {
+        replace(file.toRealPath(), content);
+      } else if (!Files.notExists(file)) {
+        Files.write(file, content); // A device or a pipe, such as /dev/stdout, must stay one.
+      } else if (Files.isSymbolicLink(file)) {
+        write(file.resolveSibling(Files.readSymbolicLink(file)), content);
+      } else {
+        writeThroughDraft(file.toAbsolutePath(), content);
+      }
+    } catch (IOException e) {
+      throw naming(file, e);
+    }
+  }
+
+  private static void replace(Path file, byte[] content) throws IOException {
+    if (!Files.isWritable(file)) {
+      throw new AccessDeniedException(file.toString()); // A rename would ignore the protection.
+    }
+    if (Files.isWritable(file.resolveSibling(""))) {
+      writeThroughDraft(file, content);
+    } else {
+      overwrite(file, content);
+    }
+  }
+
+  private static void writeThroughDraft(Path file, byte[] content) throws IOException {
+    Path draft = file.resolveSibling(".draft-" + UUID.randomUUID());
+    boolean exists = Files.exists(file);
+    try {
+      if (exists) {
+        Files.copy(file, draft, COPY_ATTRIBUTES);
+      }
+      Files.write(draft, content);
+      PortableFiles.syncFile(draft);
+      if (exists && !canTakePlace(draft, file)) {
+        overwrite(file, content);
+      } else {
+        PortableFiles.rename(draft, file);
+        PortableFiles.syncDirectory(file.resolveSibling(""));
+      }
+    } finally {
+      Files.deleteIfExists(draft);
+    }
+  }
+
+  private static boolean canTakePlace(Path draft, Path file) throws IOException {
+    return !file.getFileSystem().supportedFileAttributeViews().contains("unix")
+        || Files.readAttributes(draft, IDENTITY).equals(Files.readAttributes(file, IDENTITY));
+  }
+
+  /** Writes the end that needs new room first, so that a full disk changes no old byte. */
+  private static void overwrite(Path file, byte[] content) throws IOException {
+    try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rws")) {
+      long oldLength = out.length();
+      int overlap = (int) Math.min(oldLength, content.length);
+      try {
+        out.seek(overlap);
+        out.write(content, overlap, content.length - overlap);
+      } catch (IOException e) {
+        out.setLength(oldLength);
+        throw e;
+      }
+      out.seek(0);
+      out.write(content, 0, overlap);
+      out.setLength(content.length);
+      out.getFD().sync();
+    }
+  }
+
+  /** Returns a failure that names the user's file. The original names the draft, or no file. */
+  private static IOException naming(Path file, IOException cause) {
+    IOException failure;
+    if (cause instanceof AccessDeniedException) {
+      failure = new AccessDeniedException(file.toString());
+    } else if (cause instanceof NoSuchFileException) {
+      failure = new NoSuchFileException(file.toString());
+    } else {
+      String reason =
+          cause instanceof FileSystemException named ? named.getReason() : cause.getMessage();
+      failure = new FileSystemException(file.toString(), null, reason);
+    }
+    failure.initCause(cause);
+    return failure;
+  }
+}
