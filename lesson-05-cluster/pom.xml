@@ -15,7 +15,7 @@
     <aws-sdk.version>2.56.0</aws-sdk.version>
     <s3proxy.version>4.1.0</s3proxy.version>
     <javalin.version>7.2.4</javalin.version>
-    <jetty.version>12.1.15</jetty.version>
+    <jetty.version>12.1.16</jetty.version>
     <jackson.version>3.2.4</jackson.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <micrometer.version>1.17.4</micrometer.version>
