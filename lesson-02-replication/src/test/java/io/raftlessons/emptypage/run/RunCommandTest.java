@@ -12,6 +12,7 @@ import io.raftlessons.emptypage.RaftServer;
 import io.raftlessons.emptypage.lab.RaftLesson;
 import io.raftlessons.emptypage.lab.Variant;
 import io.raftlessons.emptypage.lesson2.PlainRaft;
+import io.raftlessons.runtime.FreePorts;
 import io.raftlessons.runtime.RealDisk;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -113,6 +115,21 @@ class RunCommandTest {
       boolean elected =
           command.run(() -> classes, root, typed, new PrintStream(printed, true, UTF_8));
       assertThat(elected).as("%s", printed).isTrue();
+    }
+  }
+
+  @Test
+  void allBusyPortsAreReportedAtOnce() throws IOException {
+    int first =
+        IntStream.generate(FreePorts::next)
+            .filter(port -> FreePorts.isAvailable(port + 2))
+            .findFirst()
+            .orElseThrow();
+    try (ServerSocket s0 = new ServerSocket(first, 1, InetAddress.getLoopbackAddress());
+        ServerSocket s2 = new ServerSocket(first + 2, 1, InetAddress.getLoopbackAddress())) {
+      assertThatThrownBy(() -> run("", "--reference", "--port", Integer.toString(first)))
+          .hasMessageContainingAll("port " + s0.getLocalPort(), "port " + s2.getLocalPort())
+          .hasMessageEndingWith("\n  ./lab raft run --port 0 --reference");
     }
   }
 

@@ -137,26 +137,29 @@ public final class LocalCluster implements AutoCloseable {
     return firstPort == 0 ? 0 : firstPort + Servers.number(name);
   }
 
-  /** Throws a {@link UsageException} if the HTTP port of one of these servers is in use. */
+  /** Throws a {@link UsageException} that names each busy HTTP port of these servers. */
   public void requireFreePorts(List<String> names) throws IOException {
+    List<String> problems = new ArrayList<>();
     for (String name : names) {
-      requireFree(httpPort(name));
+      portProblem(httpPort(name)).ifPresent(problems::add);
+    }
+    if (!problems.isEmpty()) {
+      throw new UsageException(
+          String.join("\n", problems)
+              + "\nStop the other program, or start with free ports:\n  ./lab raft run --port 0"
+              + (program.mine().isEmpty() ? " --reference" : ""));
     }
   }
 
-  private static void requireFree(int port) throws IOException {
+  private static Optional<String> portProblem(int port) throws IOException {
     if (port > MAX_PORT) {
       throw new UsageException("there is no port " + port + ". Start with a lower --port");
     }
     try (ServerSocket probe = new ServerSocket()) {
       probe.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+      return Optional.empty();
     } catch (BindException e) {
-      throw new UsageException(
-          String.format(
-              Locale.ROOT,
-              "cannot use port %d: %s. Stop the program that uses it, or let --port 0 choose free ports",
-              port,
-              e.getMessage()));
+      return Optional.of("cannot use port " + port + ": " + e.getMessage());
     }
   }
 

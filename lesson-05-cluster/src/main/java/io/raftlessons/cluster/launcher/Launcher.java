@@ -256,8 +256,8 @@ final class Launcher implements AutoCloseable {
     for (int number = 1; numbers.size() < wanted; number++) {
       numbers.add(number);
     }
+    PortCheck.requireAllFree(config, numbers, console::waiting);
     for (int number : numbers) {
-      PortCheck.requireFree(config, number, console::waiting);
       nodes.put(number, newNode(number));
     }
   }

@@ -15,10 +15,16 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Checks whether a node's ports are free, and whether the node accepts connections. */
 final class PortCheck {
@@ -31,51 +37,130 @@ final class PortCheck {
   /** The state of a listening socket in /proc/net/tcp. */
   private static final String LISTENING = "0A";
 
+  /** The lowest port that a refusal suggests. It is far below the ports of outgoing connections. */
+  private static final int FIRST_SUGGESTION = 18_080;
+
+  private static final int MAX_PORT = 65_535;
+
   private PortCheck() {}
+
+  /**
+   * A port that a server needs.
+   *
+   * @param server the name of the server in messages
+   * @param purpose which of the server's ports this is, such as "admin"
+   */
+  private record Need(String server, String purpose, String host, Setting<Integer> setting) {}
 
   /**
    * Checks the ports of a node. Waits for a port that only a client holds.
    *
    * @param waiting receives a message for the user as soon as a wait begins
-   * @throws CommandException if a port of the node is in use; the message says how to change the
-   *     port
+   * @throws CommandException if ports of the node are in use; the message names them all, and says
+   *     how to change them
    */
   static void requireFree(ClusterConfig config, int node, Consumer<String> waiting) {
+    require(config, needsOf(config, node), waiting);
+  }
+
+  /** Does the same as {@link #requireFree} for several nodes and the launcher's S3 store. */
+  static void requireAllFree(ClusterConfig config, Set<Integer> nodes, Consumer<String> waiting) {
+    List<Need> needs = new ArrayList<>();
+    nodes.forEach(node -> needs.addAll(needsOf(config, node)));
+    if (config.embedsS3()) {
+      needs.add(new Need("the store for snapshots", "S3", "127.0.0.1", Settings.S3_PORT));
+    }
+    require(config, needs, waiting);
+  }
+
+  private static List<Need> needsOf(ClusterConfig config, int node) {
+    String name = ClusterConfig.nodeName(node);
+    return Stream.of(Listener.values())
+        .map(each -> new Need(name, each.label(), config.bindAddress(), Settings.port(node, each)))
+        .toList();
+  }
+
+  private static void require(ClusterConfig config, List<Need> needs, Consumer<String> waiting) {
     config.requireDistinctPorts();
-    for (Listener listener : Listener.values()) {
-      int port = config.port(node, listener);
-      Setting<?> setting = Settings.port(node, listener);
-      String why =
-          String.format(
-              Locale.ROOT,
-              "%s needs port %d, but an outgoing connection of another program holds it. 'ss -tanp sport = :%d' shows that connection. Waiting up to %d s for the port",
-              ClusterConfig.nodeName(node),
-              port,
-              port,
-              MAX_WAIT_SECONDS);
-      try {
-        awaitFree(
-            new InetSocketAddress(InetAddress.getByName(config.bindAddress()), port),
-            () -> waiting.accept(why));
-      } catch (BindException e) {
-        throw new CommandException(
-            String.format(
-                Locale.ROOT,
-                "port %d on %s is not free (%s): %s needs it as its %s port. Set another port with %s or %s.",
-                port,
-                config.bindAddress(),
-                Reasons.of(e),
-                ClusterConfig.nodeName(node),
-                listener.label(),
-                setting.flag(),
-                setting.variable()),
-            e);
-      } catch (IOException e) {
+    List<String> lines = new ArrayList<>();
+    List<Need> busy = new ArrayList<>();
+    for (Need need : needs) {
+      Optional<String> problem = problem(need, config.get(need.setting()), waiting);
+      if (problem.isPresent()) {
+        lines.add(problem.get());
+        busy.add(need);
+      }
+    }
+    if (!busy.isEmpty()) {
+      lines.add(
+          "Stop the other program, or set these free ports before 'cluster up' or 'cluster node'. A flag overrides its variable.");
+      lines.add("  " + exportOfFreePorts(config, busy));
+      throw new CommandException(String.join("\n", lines));
+    }
+  }
+
+  /** Returns why a port is not free; empty if it is free. */
+  private static Optional<String> problem(Need need, int port, Consumer<String> waiting) {
+    String why =
+        String.format(
+            Locale.ROOT,
+            "%s needs port %d, but an outgoing connection of another program holds it. 'ss -tanp sport = :%d' shows that connection. Waiting up to %d s for the port",
+            need.server(),
+            port,
+            port,
+            MAX_WAIT_SECONDS);
+    try {
+      awaitFree(
+          new InetSocketAddress(InetAddress.getByName(need.host()), port),
+          () -> waiting.accept(why));
+      return Optional.empty();
+    } catch (IOException e) {
+      // If no port at all can be bound, the obstacle is the address.
+      if (!canBind(need.host(), 0)) {
         throw new CommandException(
             "cannot listen on %s: %s; see %s"
-                .formatted(config.bindAddress(), e, Settings.BIND_ADDRESS.flag()),
+                .formatted(need.host(), e, Settings.BIND_ADDRESS.flag()),
             e);
       }
+      return Optional.of(
+          String.format(
+              Locale.ROOT,
+              "port %d on %s is not free (%s): %s needs it as its %s port. Set another port with %s or %s.",
+              port,
+              need.host(),
+              Reasons.of(e),
+              need.server(),
+              need.purpose(),
+              need.setting().flag(),
+              need.setting().variable()));
+    }
+  }
+
+  /** Returns a shell command that replaces the busy ports by free ones that no setting names. */
+  private static String exportOfFreePorts(ClusterConfig config, List<Need> busy) {
+    Set<Integer> configured = new TreeSet<>(Set.of(config.get(Settings.S3_PORT)));
+    for (int node = 1; node <= Settings.MAX_NODES; node++) {
+      configured.addAll(config.ports(node).values());
+    }
+    StringBuilder command = new StringBuilder("export");
+    for (Need need : busy) {
+      int free =
+          IntStream.rangeClosed(FIRST_SUGGESTION, MAX_PORT)
+              .filter(port -> !configured.contains(port) && canBind(need.host(), port))
+              .findFirst()
+              .orElseThrow(() -> new CommandException("no port is free on " + need.host()));
+      configured.add(free);
+      command.append(' ').append(need.setting().variable()).append('=').append(free);
+    }
+    return command.toString();
+  }
+
+  private static boolean canBind(String host, int port) {
+    try (ServerSocket probe = new ServerSocket()) {
+      probe.bind(new InetSocketAddress(host, port));
+      return true;
+    } catch (IOException e) {
+      return false;
     }
   }
 

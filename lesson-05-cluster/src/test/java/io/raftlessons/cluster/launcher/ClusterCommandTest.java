@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.launcher;
 
 import static io.raftlessons.cluster.launcher.Commands.assertFails;
+import static io.raftlessons.cluster.launcher.Commands.assertRefusesPort;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.cluster.config.ClusterIdentity;
@@ -203,7 +204,7 @@ class ClusterCommandTest {
       Result result =
           cluster.run(
               "node", "--node-name=node-1", "--auto-provision", "--node1-ingress-port=" + port);
-      assertFails(result, "port " + port + " on 127.0.0.1 is not free");
+      assertRefusesPort(result, "port " + port + " on 127.0.0.1 is not free");
       assertThat(data.resolve("cluster.json")).doesNotExist();
     }
   }
@@ -301,7 +302,7 @@ class ClusterCommandTest {
     try (ServerSocket other = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
       assertThat(other.isBound()).isTrue();
       Result result = cluster.run("up");
-      assertFails(result, "port " + port + " on 127.0.0.1 is not free");
+      assertRefusesPort(result, "port " + port + " on 127.0.0.1 is not free");
       assertThat(result.err())
           .contains("node-" + node + " needs it as its " + listener.label() + " port")
           .contains("--node" + node + "-" + listener.label() + "-port")

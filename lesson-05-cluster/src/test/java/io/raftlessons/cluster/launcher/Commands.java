@@ -78,6 +78,13 @@ public final class Commands {
     assertThat(result.err().lines()).hasSize(1);
   }
 
+  /** Asserts a refusal of one port: its line, the advice, and the command to paste. */
+  static void assertRefusesPort(Result result, String... messages) {
+    assertThat(result.code()).isEqualTo(1);
+    assertThat(result.err()).startsWith("error: ").contains(messages);
+    assertThat(result.err().lines()).hasSize(3).last().asString().matches("  export \\w+=\\d+");
+  }
+
   public int port(int node, Listener listener) {
     return Integer.parseInt(environment.get(Settings.port(node, listener).variable()));
   }

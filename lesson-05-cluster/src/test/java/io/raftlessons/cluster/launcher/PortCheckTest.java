@@ -12,7 +12,10 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -49,6 +52,32 @@ class PortCheckTest {
           });
       assertThat(client.isClosed()).isTrue();
     }
+  }
+
+  @Test
+  void refusalNamesAllBusyPortsAndItsLastLineFreesTheWay() throws IOException {
+    Commands commands = new Commands(data);
+    commands.useS3();
+    try (ServerSocket ingress = listen(commands.port(1, Settings.Listener.INGRESS));
+        ServerSocket admin = listen(commands.port(3, Settings.Listener.ADMIN));
+        ServerSocket s3 = listen(commands.s3Port())) {
+      String refusal = commands.run("up").err();
+      for (ServerSocket busy : List.of(ingress, admin, s3)) {
+        assertThat(refusal).contains("port " + busy.getLocalPort() + " on 127.0.0.1 is not free");
+      }
+
+      Pattern.compile(" (\\w+)=(\\d+)")
+          .matcher(refusal.substring(refusal.indexOf("\n  export ")))
+          .results()
+          .forEach(variable -> commands.environment.put(variable.group(1), variable.group(2)));
+      ClusterConfig advised = ConfigLoader.load(Map.of(), commands.environment);
+      assertThatCode(() -> PortCheck.requireAllFree(advised, Set.of(1, 2, 3), why -> {}))
+          .doesNotThrowAnyException();
+    }
+  }
+
+  private static ServerSocket listen(int port) throws IOException {
+    return new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
   }
 
   @Test

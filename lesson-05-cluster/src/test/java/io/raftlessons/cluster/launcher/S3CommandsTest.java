@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.launcher;
 
 import static io.raftlessons.cluster.launcher.Commands.assertFails;
+import static io.raftlessons.cluster.launcher.Commands.assertRefusesPort;
 import static io.raftlessons.snapshots.TestSnapshots.content;
 import static io.raftlessons.snapshots.TestSnapshots.meta;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -59,12 +60,15 @@ class S3CommandsTest {
 
   @Test
   void s3PortInUseIsReportedWithTheSettingToChange() throws IOException {
+    // The command 'snapshots' needs the port only if a store exists.
+    EmbeddedS3.start(ConfigLoader.load(Map.of(), cluster.environment)).close();
     int port = cluster.s3Port();
     try (ServerSocket taken = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
       assertThat(taken.isBound()).isTrue();
-      assertFails(
+      assertRefusesPort(
           cluster.run("up"),
-          "cannot start the S3 store for snapshots: cannot listen on port " + port,
+          "port " + port + " on 127.0.0.1 is not free",
+          "the store for snapshots needs it as its S3 port",
           "Set another port with --s3-port or S3_PORT_OVERRIDE");
       assertFails(cluster.run("snapshots"), "--s3-port");
       assertThat(data.resolve("node-1")).doesNotExist();
