@@ -15,8 +15,12 @@ public final class Main {
       OutputQueue.install();
     }
     GrpcLog.install();
-    PrintWriter out = new PrintWriter(System.out, true, Charset.defaultCharset());
-    PrintWriter err = new PrintWriter(System.err, true, Charset.defaultCharset());
+    WaitNotice notice = new WaitNotice();
+    PrintWriter out = new PrintWriter(notice.watching(System.out), true, Charset.defaultCharset());
+    PrintWriter err = new PrintWriter(notice.watching(System.err), true, Charset.defaultCharset());
+    if (!ClusterCommand.isNode(args)) {
+      notice.schedule(err);
+    }
     int code = ClusterCommand.run(args, System.getenv(), System.in, out, err);
     out.flush();
     err.flush();

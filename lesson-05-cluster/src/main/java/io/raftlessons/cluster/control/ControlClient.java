@@ -10,6 +10,7 @@ import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -87,14 +88,28 @@ public final class ControlClient {
       InetAddress loopback = InetAddress.getLoopbackAddress();
       try {
         socket.connect(new InetSocketAddress(loopback, file.get().port()), CONNECT_MILLIS);
+      } catch (SocketTimeoutException e) {
+        requireNotSuspended(file.get().pid()); // Earlier commands have filled its backlog.
+        return Optional.empty();
       } catch (IOException e) {
         return Optional.empty();
       }
+      requireNotSuspended(file.get().pid());
       socket.setSoTimeout((int) timeLimit.toMillis());
       return Optional.of(exchange(socket, file.get(), command, node, waiting));
     } catch (IOException e) {
       throw new ControlException(
           "the launcher (pid " + file.get().pid() + ") does not answer: " + Reasons.of(e), e);
+    }
+  }
+
+  /** Keeps a command from a suspended launcher, which would execute it at an unknown later time. */
+  private static void requireNotSuspended(long pid) {
+    Optional<SuspendedProcess> suspended = SuspendedProcess.find(pid);
+    if (suspended.isPresent()) {
+      throw new ControlException(
+          "the launcher (pid %s) is suspended, perhaps by Ctrl-Z. Type 'fg' in the terminal of 'cluster up', or run:\n  %s"
+              .formatted(pid, suspended.get().resumeCommand()));
     }
   }
 

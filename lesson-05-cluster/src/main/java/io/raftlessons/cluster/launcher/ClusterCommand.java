@@ -88,6 +88,11 @@ public final class ClusterCommand {
     return new CommandLine.RunLast().execute(parsed);
   }
 
+  /** Returns whether a command line is that of a single node, which reports through its log. */
+  public static boolean isNode(String[] args) {
+    return expanded(args).stream().limit(1).anyMatch("node"::equals);
+  }
+
   /**
    * Returns whether a command line runs nodes. Such a command must not wait for the reader of its
    * output, whereas all other commands must not lose a line.

@@ -23,6 +23,8 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -80,6 +82,26 @@ class ControlServerTest {
 
   private JsonNode send(String request) throws IOException {
     return send((request + "\n").getBytes(StandardCharsets.UTF_8));
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void suspendedLauncherIsNamedAndReceivesNoCommand() throws Exception {
+    Process launcher = new ProcessBuilder("sh", "-c", "kill -s STOP $$").start();
+    try {
+      Path state = Path.of("/proc/" + launcher.pid() + "/stat");
+      while (!Files.readString(state).contains(") T ")) {
+        Thread.onSpinWait();
+      }
+      new ControlFile(server.file().port(), server.file().token(), launcher.pid())
+          .write(directory.controlFile());
+
+      assertThatThrownBy(() -> client().call("kill", 2))
+          .hasMessageContainingAll(launcher.pid() + ") is suspended", "kill -s CONT");
+      assertThat(handled).isEmpty();
+    } finally {
+      launcher.destroyForcibly();
+    }
   }
 
   @Test
