@@ -9,6 +9,8 @@ if not defined LAB_MISSING for /f "delims=" %%f in (target\lab\build-files.txt) 
 if not defined LAB_MISSING exit /b 0
 if exist target\lab\java.args del target\lab\java.args
 "%LAB_JAVA%" ..\lesson-01-election\support\course\java\io\raftlessons\course\lab\launcher\Bootstrap.java
+rem With exit code 3, Bootstrap has named the obstacle.
+if "%ERRORLEVEL%"=="3" exit /b 1
 if exist target\lab\java.args exit /b 0
 echo lab: Java could not compile the launcher. Remove any option that it refuses above. Otherwise install a JDK, 17 or later, or set JAVA_HOME 1>&2
 exit /b 1

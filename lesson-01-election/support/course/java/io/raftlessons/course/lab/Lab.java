@@ -14,6 +14,7 @@ import io.raftlessons.course.exercise.OwnClass;
 import io.raftlessons.course.exercise.Starter;
 import io.raftlessons.course.grading.GradeLesson;
 import io.raftlessons.course.grading.GradeRun;
+import io.raftlessons.course.lab.launcher.BuildLease;
 import io.raftlessons.course.lab.launcher.Launcher;
 import io.raftlessons.course.story.StoryReport;
 import io.raftlessons.course.testrun.TestTimeLimit;
@@ -22,6 +23,7 @@ import io.raftlessons.script.ScriptException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,6 +51,7 @@ public final class Lab {
     Launcher.resolveClassPath();
     int status;
     try {
+      BuildLease.holdUntilExit();
       if (args.length > 0 && args[0].equals("watch")) {
         watch(List.of(args).subList(1, args.length));
         status = Launcher.START_AGAIN;
@@ -64,6 +67,12 @@ public final class Lab {
     } catch (UsageException | ScriptException e) {
       System.out.println("lab: " + e.getMessage());
       status = WRONG_ARGUMENT;
+    } catch (IOException e) {
+      System.out.println("lab: " + Launcher.explain(e));
+      status = FAILED;
+    } catch (UncheckedIOException e) {
+      System.out.println("lab: " + Launcher.explain(e.getCause()));
+      status = FAILED;
     }
     System.exit(status); // ends the JVM even if an endless test is still running
   }

@@ -2,12 +2,15 @@ package io.raftlessons.course.lab.launcher;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.spi.ToolProvider;
 
 /**
@@ -39,9 +42,58 @@ final class Bootstrap {
   /** The start of the names of the directories in {@link #STATE} that contain classes. */
   static final String CLASSES = "classes-";
 
+  /** The exit code after a message that names the obstacle. The scripts contain this number. */
+  static final int EXPLAINED = 3;
+
   private Bootstrap() {}
 
-  public static void main(String[] args) throws IOException {
+  public static void main(String[] args) {
+    try {
+      compileLauncher();
+    } catch (IOException e) {
+      System.err.println("lab: " + explain(e));
+      System.exit(EXPLAINED);
+    }
+  }
+
+  /** Returns what is wrong with a file, and what the user can do about it. */
+  static String explain(IOException failure) {
+    if (failure instanceof AccessDeniedException) {
+      Path file = Path.of(((AccessDeniedException) failure).getFile()).toAbsolutePath().normalize();
+      while (!Files.exists(file) && file.getParent() != null) {
+        file = file.getParent();
+      }
+      return "permission denied for " + file + ". " + permissionAdvice(file);
+    }
+    // The subclasses, such as NoSuchFileException, give the reason only through their names.
+    boolean hasReason =
+        failure.getClass() == IOException.class || failure.getClass() == FileSystemException.class;
+    String text = hasReason ? String.valueOf(failure.getMessage()) : failure.toString();
+    boolean isFull = text.matches("(?s).*(No space left|not enough space|quota exceeded).*");
+    return isFull ? text + ". Make room on the disk, and repeat the command" : text;
+  }
+
+  private static String permissionAdvice(Path file) {
+    Path clone = Path.of("..").toAbsolutePath().normalize();
+    String owner;
+    try {
+      owner = Files.getOwner(file).getName();
+    } catch (IOException e) {
+      return "Check its owner and its permissions";
+    }
+    if (owner.equals(System.getProperty("user.name"))
+        || !file.startsWith(clone)
+        || File.separatorChar != '/') {
+      return "Check its permissions";
+    }
+    return String.format(
+        Locale.ROOT,
+        "Its owner is %s, perhaps after a call with sudo. If this clone is yours, run:\n  sudo chown -R \"$(id -u)\" '%s'",
+        owner,
+        clone.toString().replace("'", "'\\''"));
+  }
+
+  private static void compileLauncher() throws IOException {
     String version = version();
     Path classes = Files.createTempDirectory(Files.createDirectories(Path.of(STATE)), CLASSES);
     List<String> javac =
@@ -51,6 +103,7 @@ final class Bootstrap {
     }
     ToolProvider compiler = ToolProvider.findFirst("javac").orElseThrow();
     if (compiler.run(System.err, System.err, javac.toArray(new String[0])) != 0) {
+      Files.writeString(classes.resolve("probe"), version); // throws if the cause is a full disk
       System.exit(2);
     }
     String classPath = STATE + "/" + classes.getFileName();

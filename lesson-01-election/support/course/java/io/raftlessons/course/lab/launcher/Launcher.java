@@ -45,9 +45,17 @@ public final class Launcher {
     } catch (LaunchException e) {
       System.err.println("lab: " + e.getMessage());
       System.exit(2);
+    } catch (IOException e) {
+      System.err.println("lab: " + explain(e));
+      System.exit(2);
     } catch (InvocationTargetException e) {
       throw e.getCause();
     }
+  }
+
+  /** Returns what is wrong with a file, and what the user can do about it. */
+  public static String explain(IOException failure) {
+    return Bootstrap.explain(failure);
   }
 
   private int run(List<String> args)
@@ -83,7 +91,11 @@ public final class Launcher {
 
   /** An outdated launcher may not know how to build the lessons after an update. */
   private int runWithNewLauncher(List<String> args) throws IOException, InterruptedException {
-    if (Processes.run(Processes.java(here, List.of(Bootstrap.SOURCES + "/Bootstrap.java"))) != 0) {
+    int status =
+        Processes.run(Processes.java(here, List.of(Bootstrap.SOURCES + "/Bootstrap.java")));
+    if (status == Bootstrap.EXPLAINED) {
+      return 2;
+    } else if (status != 0) {
       throw new LaunchException("the launcher in " + Bootstrap.SOURCES + " does not compile");
     }
     return runMain(here, List.of(), Launcher.class.getName(), args);

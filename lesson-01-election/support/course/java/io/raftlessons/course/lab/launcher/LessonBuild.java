@@ -29,7 +29,7 @@ record LessonBuild(Path lesson) {
   private static final String UNFINISHED = Bootstrap.STATE + "/unfinished";
 
   /** The directories in {@code target} with compiled files, and with Maven's records of them. */
-  private static final List<String> MAVEN_OUTPUT =
+  static final List<String> MAVEN_OUTPUT =
       List.of(
           "classes", "test-classes", "generated-sources", "maven-status", "protobuf-maven-plugin");
 
@@ -73,6 +73,7 @@ record LessonBuild(Path lesson) {
         FileChannel.open(Files.createDirectories(shared).resolve("lock"), CREATE, WRITE)) {
       if (lock.tryLock() == null) {
         System.err.println("Another ./lab is compiling: waiting for it ...");
+        System.err.println("If you have suspended it with Ctrl-Z, type 'fg' in its terminal.");
         lock.lock();
       }
       // A file that changes during the build changes the fingerprint, and is compiled again.
@@ -97,6 +98,7 @@ record LessonBuild(Path lesson) {
     options.add("-D" + Bootstrap.VERSION + "=" + Bootstrap.version());
     List<Path> classPath = compile();
     Path directory = Files.createTempDirectory(state, Bootstrap.CLASSES);
+    BuildLease.prepare(directory);
     List<String> entries = pack(classPath, directory);
     options.addAll(List.of("-cp", String.join(File.pathSeparator, entries)));
 
@@ -202,18 +204,20 @@ record LessonBuild(Path lesson) {
   }
 
   /**
-   * Deletes the jars of earlier builds. On Windows a jar that is in use stays until a later build.
-   * The classes that {@link Bootstrap} compiled stay while they run, because Java loads them late.
+   * Deletes the jars of earlier builds. A jar that a command uses stays until a later build. The
+   * classes that {@link Bootstrap} compiled stay while they run, because Java loads them late.
    */
   private static void deleteOtherBuilds(Path state, Path current) throws IOException {
     Path running =
         Path.of(System.getProperty("java.class.path").split(File.pathSeparator, 2)[0])
             .toAbsolutePath();
     try (Stream<Path> files = Files.list(state)) {
-      files
-          .filter(file -> String.valueOf(file.getFileName()).startsWith(Bootstrap.CLASSES))
-          .filter(file -> !file.equals(current) && !file.equals(running))
-          .forEach(file -> delete(file.toFile()));
+      for (Path file : files.toList()) {
+        boolean isBuild = String.valueOf(file.getFileName()).startsWith(Bootstrap.CLASSES);
+        if (isBuild && !file.equals(current) && !file.equals(running) && !BuildLease.isHeld(file)) {
+          delete(file.toFile());
+        }
+      }
     }
   }
 

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.Writer;
 import java.nio.charset.Charset;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -57,6 +58,7 @@ final class Maven {
           .filter(line -> line.startsWith("[ERROR]"))
           .limit(MAX_ERRORS)
           .forEach(System.err::println);
+      requireWritableClasses();
       throw new LaunchException("Maven failed. Its complete output is in " + log);
     }
     List<Path> classPath = new ArrayList<>();
@@ -67,6 +69,18 @@ final class Maven {
       classPath.add(Path.of(entry));
     }
     return classPath;
+  }
+
+  /** Throws if a build with sudo, for example, has left classes that Maven cannot replace. */
+  private void requireWritableClasses() throws IOException {
+    for (Path each : LabCommand.allLessons(lesson)) {
+      for (String name : LessonBuild.MAVEN_OUTPUT) {
+        Path output = each.resolve("target").resolve(name);
+        if (each.compareTo(lesson) <= 0 && Files.exists(output) && !Files.isWritable(output)) {
+          throw new AccessDeniedException(output.toString());
+        }
+      }
+    }
   }
 
   /** Returns the wrapper, or an installed Maven if the wrapper cannot download one. */

@@ -49,6 +49,11 @@ class LabScriptTest {
       import java.io.File;
       public class Lab {
         public static void main(String[] args) throws Exception {
+          io.raftlessons.course.lab.launcher.BuildLease.holdUntilExit();
+          if (Boolean.getBoolean("hold")) {
+            System.out.println(System.getProperty("java.class.path").split(":")[0]);
+            System.in.read();
+          }
           long parent = ProcessHandle.current().parent().get().pid();
           System.out.println(new File("").getAbsoluteFile().getName() + ": " + String.join("|", args)
               + " x=" + System.getProperty("x") + (parent == Long.getLong("test") ? "" : " in a second JVM"));
@@ -103,14 +108,18 @@ class LabScriptTest {
     Files.writeString(file, text);
   }
 
-  private Run lab(String... arguments) throws IOException, InterruptedException {
+  private Process start(String... arguments) throws IOException {
     List<String> command = new ArrayList<>(List.of("lesson-01-election/lab"));
     command.add("-Dtest=" + ProcessHandle.current().pid());
     command.addAll(List.of(arguments));
     ProcessBuilder builder =
         new ProcessBuilder(command).directory(root.toFile()).redirectErrorStream(true);
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-    Process process = builder.start();
+    return builder.start();
+  }
+
+  private Run lab(String... arguments) throws IOException, InterruptedException {
+    Process process = start(arguments);
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     return new Run(process.waitFor(), output);
   }
@@ -138,6 +147,32 @@ class LabScriptTest {
     root = Files.move(root, directory.resolve("moved"));
     assertThat(lab("1.3").output()).startsWith("Files outside of src/exercise have changed");
     assertThat(lab("1.3")).isEqualTo(new Run(1, "lesson-01-election: 1.3 x=null\n"));
+  }
+
+  @Test
+  void jarsOfARunningCommandStayUntilABuildAfterItsEnd() throws Exception {
+    lab("1.3");
+    Process running = start("1.3", "-Dhold=true");
+    Path jar = root.resolve("lesson-01-election").resolve(running.inputReader().readLine());
+
+    write("lesson-01-election/src/First.java", "");
+    assertThat(lab("1.3").output()).contains("compiling with Maven");
+    assertThat(jar).exists();
+
+    running.getOutputStream().close();
+    running.waitFor();
+    write("lesson-01-election/src/Second.java", "");
+    lab("1.3");
+    assertThat(jar).doesNotExist();
+  }
+
+  @Test
+  void targetThatCannotBeWrittenIsNamedInsteadOfTheJdk() throws Exception {
+    write("lesson-01-election/target", "a file, because permissions do not stop root");
+
+    Run run = lab("1.3");
+    assertThat(run.status()).isEqualTo(2);
+    assertThat(run.output()).startsWith("lab: ").contains("target").doesNotContain("JDK");
   }
 
   @Test
