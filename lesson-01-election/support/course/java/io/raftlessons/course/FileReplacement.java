@@ -21,13 +21,11 @@ import java.util.UUID;
  * once the disk has provided the room.
  */
 public final class FileReplacement {
-  /** The attributes that a draft may be unable to copy: hard links, owner and group. */
-  private static final String IDENTITY = "unix:nlink,uid,gid";
-
   private FileReplacement() {}
 
   /**
-   * Creates or replaces a file, and returns when the content is on the disk.
+   * Creates or replaces a file. A power failure may bring back the old content: the directory is
+   * not synced, because some shared folders refuse that.
    *
    * @throws IOException if the file cannot be written; the message names the file and the reason
    */
@@ -67,20 +65,14 @@ public final class FileReplacement {
       }
       Files.write(draft, content);
       PortableFiles.syncFile(draft);
-      if (exists && !canTakePlace(draft, file)) {
+      if (exists && !PortableFiles.haveSameOwnersAndLinkCount(draft, file)) {
         overwrite(file, content);
       } else {
         PortableFiles.rename(draft, file);
-        PortableFiles.syncDirectory(file.resolveSibling(""));
       }
     } finally {
       Files.deleteIfExists(draft);
     }
-  }
-
-  private static boolean canTakePlace(Path draft, Path file) throws IOException {
-    return !file.getFileSystem().supportedFileAttributeViews().contains("unix")
-        || Files.readAttributes(draft, IDENTITY).equals(Files.readAttributes(file, IDENTITY));
   }
 
   /** Writes the end that needs new room first, so that a full disk changes no old byte. */

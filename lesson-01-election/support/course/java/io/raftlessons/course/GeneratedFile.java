@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Checks a page or a figure that is generated as a whole. */
@@ -17,7 +16,7 @@ public final class GeneratedFile {
    */
   public static void assertUpToDate(Path file, String content) throws IOException {
     if (Boolean.getBoolean("docs.update")) {
-      Files.writeString(file, content);
+      TextFile.writeString(file, content);
     }
     assertThat(file)
         .as("%s is missing or outdated. Run .ci/regenerate pages", file)

@@ -85,7 +85,7 @@ public final class Hints {
     int number = Files.exists(file) ? Integer.parseInt(Files.readString(file).strip()) : 0;
     number = Math.min(number + 1, all);
     Files.createDirectories(directory);
-    Files.writeString(file, number + "\n");
+    TextFile.writeString(file, number + "\n");
     return String.format(
         Locale.ROOT,
         "%s%nHint %d of %d:%n%s%n%s%n",

@@ -45,7 +45,7 @@ public final class StepHistory {
       }
     }
     Files.createDirectories(file.resolveSibling(""));
-    Files.writeString(file, working + "\n" + String.join("\n", passed));
+    TextFile.writeString(file, working + "\n" + String.join("\n", passed));
     return isReopened && !working.isEmpty() && !passed.contains(working)
         ? Optional.of(
             "If your lines for step %s have opened this step again: ./lab hint raft %s"

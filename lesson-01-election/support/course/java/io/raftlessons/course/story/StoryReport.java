@@ -2,6 +2,7 @@ package io.raftlessons.course.story;
 
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.StudentImplementation;
+import io.raftlessons.course.TextFile;
 import io.raftlessons.course.compiler.MutantLoader;
 import io.raftlessons.course.exercise.StudentClasses;
 import io.raftlessons.course.exercise.StudentCode;
@@ -135,7 +136,7 @@ public final class StoryReport {
     String name = "target/story-" + lesson.number() + ".script";
     Path file = lesson.directory().resolve(name);
     Files.createDirectories(file.resolveSibling(""));
-    Files.write(file, script);
+    TextFile.writeLines(file, script);
     List<String> comments = script.stream().takeWhile(line -> line.startsWith("# ")).toList();
     List<String> lines = new ArrayList<>(List.of(""));
     lines.add("Your servers break this rule: " + comments.get(0).substring(2));

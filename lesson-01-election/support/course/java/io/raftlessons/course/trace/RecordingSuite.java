@@ -8,6 +8,7 @@ import io.raftlessons.course.GeneratedFile;
 import io.raftlessons.course.Json;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.RuleBook;
+import io.raftlessons.course.TextFile;
 import io.raftlessons.course.UsageException;
 import io.raftlessons.course.trace.Recording.Event;
 import io.raftlessons.course.trace.Recording.Message;
@@ -98,7 +99,7 @@ public abstract class RecordingSuite {
     String fresh = String.join("\n", lines) + "\n";
     if (Boolean.getBoolean("golden.update")) {
       Files.createDirectories(requireNonNull(record.getParent()));
-      Files.writeString(record, fresh);
+      TextFile.writeString(record, fresh);
     }
     assertThat(fresh)
         .as(

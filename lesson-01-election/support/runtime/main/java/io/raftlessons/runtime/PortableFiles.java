@@ -137,6 +137,16 @@ public final class PortableFiles {
         && Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ);
   }
 
+  /**
+   * Returns whether two files have the same owner, group and number of hard links. Returns true on
+   * Windows, where Java cannot count links.
+   */
+  public static boolean haveSameOwnersAndLinkCount(Path first, Path second) throws IOException {
+    String names = "unix:uid,gid,nlink";
+    return !first.getFileSystem().supportedFileAttributeViews().contains("unix")
+        || Files.readAttributes(first, names).equals(Files.readAttributes(second, names));
+  }
+
   private static boolean isPosix(Path path) {
     return path.getFileSystem().supportedFileAttributeViews().contains("posix");
   }

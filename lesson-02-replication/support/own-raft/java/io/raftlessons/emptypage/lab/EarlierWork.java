@@ -1,7 +1,6 @@
 package io.raftlessons.emptypage.lab;
 
-import static java.nio.file.StandardOpenOption.CREATE_NEW;
-
+import io.raftlessons.course.FileReplacement;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.StudentImplementation;
 import io.raftlessons.runtime.PortableFiles;
@@ -28,8 +27,7 @@ record EarlierWork(Path root, Path folder) {
     for (Path file : files) {
       Path copy = work.copyOf(file);
       Files.createDirectories(copy.resolveSibling(""));
-      Files.write(copy, Files.readAllBytes(file), CREATE_NEW);
-      PortableFiles.syncFile(copy);
+      FileReplacement.write(copy, Files.readAllBytes(file));
     }
     try (Stream<Path> created = Files.walk(folder)) {
       for (Path directory : created.filter(Files::isDirectory).toList()) {

@@ -1,7 +1,5 @@
 package io.raftlessons.emptypage.lab;
 
-import static java.nio.file.StandardOpenOption.CREATE_NEW;
-
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.TextFile;
 import io.raftlessons.course.UsageException;
@@ -12,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -108,14 +107,21 @@ public record LessonStep(RaftLesson lesson) {
   List<String> writeMissing(Map<String, String> files) throws IOException {
     Path directory = Files.createDirectories(RaftFiles.directory(lesson));
     List<String> lines = new ArrayList<>();
-    for (Map.Entry<String, String> file : files.entrySet()) {
-      Path path = directory.resolve(file.getKey());
+    List<String> missing = new ArrayList<>();
+    for (String name : files.keySet()) {
+      Path path = directory.resolve(name);
       boolean exists = Files.exists(path, LinkOption.NOFOLLOW_LINKS);
       if (!exists) {
-        Files.createDirectories(path.resolveSibling(""));
-        Files.writeString(path, file.getValue(), CREATE_NEW);
+        missing.add(name);
       }
       lines.add((exists ? "  kept     " : "  created  ") + RaftFiles.shown(path));
+    }
+    // The main class marks the lesson as started. It comes last, so a failed start can be repeated.
+    missing.sort(Comparator.comparing(name -> name.equals(lesson.mainClass() + ".java")));
+    for (String name : missing) {
+      Path path = directory.resolve(name);
+      Files.createDirectories(path.resolveSibling(""));
+      TextFile.writeString(path, files.get(name));
     }
     return lines;
   }

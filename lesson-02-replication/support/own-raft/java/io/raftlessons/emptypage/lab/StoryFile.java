@@ -19,7 +19,7 @@ record StoryFile(String name) {
     lines.addAll(story.script());
     Path path = Path.of(name);
     Files.createDirectories(path.toAbsolutePath().resolveSibling(""));
-    Files.write(path, lines);
+    TextFile.writeLines(path, lines);
   }
 
   List<String> lines() throws IOException {

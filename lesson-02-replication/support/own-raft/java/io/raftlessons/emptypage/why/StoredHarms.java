@@ -3,7 +3,6 @@ package io.raftlessons.emptypage.why;
 import io.raftlessons.course.TextFile;
 import io.raftlessons.emptypage.lab.Variant;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,7 +58,7 @@ final class StoredHarms {
     entries.put(key(rule), entry);
     List<String> lines = new ArrayList<>(header);
     entries.forEach((key, text) -> lines.add(key + ": " + text));
-    Files.writeString(FILE, String.join("\n", lines) + "\n");
+    TextFile.writeString(FILE, String.join("\n", lines) + "\n");
   }
 
   private static String key(Mark rule) {

@@ -2,9 +2,9 @@ package io.raftlessons.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlessons.course.TextFile;
 import io.raftlessons.script.ScriptSuite;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,7 +75,7 @@ class DocsTest {
         return Optional.empty();
       }
       if (Boolean.getBoolean("docs.update")) {
-        Files.write(root.resolve(page.path()), fresh);
+        TextFile.writeLines(root.resolve(page.path()), fresh);
         return Optional.empty();
       }
       return Optional.of(difference(page, fresh));
