@@ -21,8 +21,6 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.jar.JarFile;
-import java.util.jar.Manifest;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -138,15 +136,7 @@ final class ClassArchive implements AutoCloseable {
   private static String describe(String jar) throws IOException {
     List<File> files = new ArrayList<>();
     files.add(new File(System.getProperty("java.home"), "lib/modules"));
-    files.add(new File(jar));
-    try (JarFile program = new JarFile(jar)) {
-      Manifest manifest = program.getManifest();
-      String names = manifest == null ? null : manifest.getMainAttributes().getValue("Class-Path");
-      if (names != null) {
-        Stream.of(names.split(" "))
-            .forEach(name -> files.add(Path.of(jar).resolveSibling(name).toFile()));
-      }
-    }
+    files.addAll(JarCheck.withLibraries(jar));
     StringBuilder text = new StringBuilder(System.getProperty("java.vm.version"));
     for (File file : files) {
       text.append('\n').append(file).append(' ').append(file.length());

@@ -24,7 +24,12 @@ final class Messages {
 
   Messages(Path root) throws IOException {
     StringBuilder text = new StringBuilder();
-    for (String script : List.of("lesson-05-cluster/cluster", "mvnw")) {
+    for (String script :
+        List.of(
+            "lesson-05-cluster/cluster",
+            "lesson-05-cluster/src/dist/source-tree.sh",
+            ".mvn/build.sh",
+            "mvnw")) {
       text.append(Files.readString(root.resolve(script)));
     }
     for (Lesson lesson : Lesson.all()) {
