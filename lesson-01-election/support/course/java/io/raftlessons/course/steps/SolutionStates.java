@@ -36,15 +36,13 @@ public record SolutionStates(
   /** Returns our solution after a step as a student's files, by names such as MyRaft.java. */
   public Map<String, String> studentFilesAfter(ChapterStep step, String packageName)
       throws IOException {
-    String comment =
-        "/** Your own class. It continues our solution of step " + step.label() + ". */\n";
     String needlessImport = "(?m)^import " + Pattern.quote(packageName) + "\\.\\w+;\n";
     Map<String, String> files = renamed(after(step));
     files.replaceAll(
         (name, text) ->
             text.replaceAll(needlessImport, "")
                 .replaceFirst(PACKAGE, "package " + packageName + ";\n\n")
-                .replaceFirst(CLASS_COMMENT, comment));
+                .replaceFirst(CLASS_COMMENT, SkipComment.after(step)));
     return files;
   }
 

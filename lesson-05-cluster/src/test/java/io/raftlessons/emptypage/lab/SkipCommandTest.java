@@ -151,6 +151,33 @@ class SkipCommandTest {
   }
 
   @Test
+  void secondSkipInARowPrintsTheCommandsThatBringBackTheStudentsFiles() throws Exception {
+    writeInLesson5("MyRaft", "Log log;");
+    writeInLesson5("Log", "");
+    List<String> first = restoreCommands(lab(5, "skip", "12.1"));
+
+    assertThat(restoreCommands(lab(5, "skip", "12.2"))).hasSize(2).isEqualTo(first);
+    assertThat(namesIn("earlier-work")).containsExactly("1-before-12.1");
+  }
+
+  private static List<String> restoreCommands(String report) {
+    return report.lines().filter(line -> line.startsWith("  cp ")).toList();
+  }
+
+  @Test
+  void workOnTopOfASkipIsKeptByTheNextSkip() throws Exception {
+    lab(2, "skip", "4.1");
+    Path mine = root.resolve(PACKAGE + "MyRaft.java");
+    String continued = Files.readString(mine) + "// my note";
+    Files.writeString(mine, continued);
+
+    lab(2, "skip", "4.2");
+
+    assertThat(root.resolve("earlier-work/1-before-4.2/" + PACKAGE + "MyRaft.java.txt"))
+        .hasContent(continued);
+  }
+
+  @Test
   void helpersAndFilesThatWouldNotCompileLeaveButThoseOfOtherClassesStay() throws Exception {
     writeInLesson5("MyRaft", "Log log; Text text; int term;");
     writeInLesson5("Log", "int term(MyRaft raft) { return raft.term; }");
