@@ -2,8 +2,10 @@ package io.raftlessons.course.grading;
 
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.StudentImplementation;
+import io.raftlessons.course.steps.ChapterStep;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.ServiceLoader;
 
 /**
@@ -39,6 +41,11 @@ public interface SeparateExercise {
   /** Returns the texts of our solutions whose copies the check for equal code names as such. */
   default List<String> referenceCode() throws IOException {
     return List.of();
+  }
+
+  /** Returns the texts that {@code ./lab raft skip} hands out, by step and in reading order. */
+  default Map<ChapterStep, List<String>> codeAfterSteps() throws IOException {
+    return Map.of();
   }
 
   /**

@@ -4,13 +4,17 @@ import io.raftlessons.course.Lesson;
 import io.raftlessons.course.TextFile;
 import io.raftlessons.course.exercise.StudentPart;
 import io.raftlessons.course.grading.SeparateExercise;
+import io.raftlessons.course.steps.ChapterStep;
+import io.raftlessons.course.steps.SkipComment;
 import io.raftlessons.course.submissions.MethodTokens.Method;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -36,16 +40,35 @@ public final class EqualCode {
 
   private static final String REFERENCE = "the reference";
 
-  /** The methods of the reference, as sequences of tokens. */
-  private final Set<String> reference;
+  /**
+   * A piece of a student's work.
+   *
+   * @param methods the methods that are compared, as sequences of tokens
+   * @param skipped the label of the step that the comment of {@code ./lab raft skip} names
+   */
+  private record Piece(Set<String> methods, Optional<String> skipped) {}
+
+  private final Lesson lesson;
+
+  /** The methods of our finished solutions, as sequences of tokens. */
+  private final Set<String> finished;
+
+  /** The methods of our solutions after each step of this lesson, in reading order. */
+  private final Map<ChapterStep, Set<String>> afterSteps = new LinkedHashMap<>();
+
+  /** All methods in {@link #finished} and in {@link #afterSteps}. */
+  private final Set<String> reference = new TreeSet<>();
 
   /** The methods from which any student may start, as sequences of tokens. They do not count. */
   private final Set<String> given;
 
-  /** The methods in each piece of work of each student, as sequences of tokens. */
-  private final Map<String, List<Set<String>>> students = new TreeMap<>();
+  /** The pieces of work of each student. */
+  private final Map<String, List<Piece>> students = new TreeMap<>();
+
+  private final List<String> warnings = new ArrayList<>();
 
   public EqualCode(Lesson lesson) throws IOException {
+    this.lesson = lesson;
     List<String> solutions = new ArrayList<>();
     for (StudentPart part : StudentPart.of(lesson)) {
       solutions.add(TextFile.readString(part.reference()));
@@ -55,8 +78,35 @@ public final class EqualCode {
       solutions.addAll(exercise.referenceCode());
       starters.addAll(exercise.givenCode(lesson));
     }
-    reference = written(solutions);
+    finished = written(solutions);
     given = written(starters);
+    for (SeparateExercise exercise : SeparateExercise.of(lesson)) {
+      readSteps(exercise);
+    }
+    reference.addAll(finished);
+    afterSteps.values().forEach(reference::addAll);
+  }
+
+  private void readSteps(SeparateExercise exercise) {
+    try {
+      for (Map.Entry<ChapterStep, List<String>> step : exercise.codeAfterSteps().entrySet()) {
+        if (step.getKey().chapter().lesson() < Integer.parseInt(lesson.number())) {
+          given.addAll(written(step.getValue()));
+        } else {
+          afterSteps.put(step.getKey(), written(step.getValue()));
+        }
+      }
+    } catch (IOException | RuntimeException e) {
+      // The points do not depend on the steps, so an instructor's edit must not stop the grading.
+      warnings.add(
+          "The column equal_code may take students who skipped the same step for copies of each other. To avoid that, restore our solutions and src/hints: "
+              + e);
+    }
+  }
+
+  /** Returns a line for the instructor for each reason why the comparison is incomplete. */
+  List<String> warnings() {
+    return warnings;
   }
 
   /**
@@ -66,36 +116,67 @@ public final class EqualCode {
    *     that the student's own work in one piece does not hide a copy in another
    */
   void add(String student, Collection<List<String>> pieces) throws IOException {
-    List<Set<String>> methods = new ArrayList<>();
+    List<Piece> work = new ArrayList<>();
     for (List<String> files : pieces) {
       Set<String> own = written(files);
       own.removeAll(given);
-      methods.add(own);
+      work.add(
+          new Piece(own, SkipComment.gradedLabelIn(String.join("\n", files), lesson.number())));
     }
-    students.put(student, methods);
+    students.put(student, work);
   }
 
   /**
    * Returns the names of the students whose submissions also contain a piece of this student's
    * work, or "" if there are none. A piece that the reference contains adds only "the reference",
-   * because all copies of the reference are equal to each other.
+   * because all copies of the reference are equal to each other. A skipped step is named even if
+   * the student has continued with code of their own.
    */
   String of(String student) {
     Set<String> names = new LinkedHashSet<>();
-    for (Set<String> own : students.getOrDefault(student, List.of())) {
-      if (own.size() >= MIN_METHODS) {
-        names.addAll(isIn(reference, own) ? List.of(REFERENCE) : othersWith(own, student));
+    for (Piece piece : students.getOrDefault(student, List.of())) {
+      Set<String> own = piece.methods();
+      boolean isCompared = own.size() >= MIN_METHODS;
+      if (piece.skipped().isPresent()) {
+        names.add(REFERENCE + " (skipped step " + piece.skipped().get() + ")");
+      } else if (isCompared && isIn(reference, own)) {
+        names.add(nameOfReference(own));
+      }
+      if (isCompared) {
+        names.addAll(othersWith(own, student));
       }
     }
     return String.join("; ", names);
   }
 
+  /** Names the first step that has all the methods, unless our finished solutions have them too. */
+  private String nameOfReference(Set<String> own) {
+    if (!finished.containsAll(own)) {
+      for (Map.Entry<ChapterStep, Set<String>> step : afterSteps.entrySet()) {
+        if (step.getValue().containsAll(own)) {
+          return REFERENCE + " (as after step " + step.getKey().label() + ")";
+        }
+      }
+    }
+    return REFERENCE;
+  }
+
   private List<String> othersWith(Set<String> own, String student) {
     return students.entrySet().stream()
         .filter(other -> !other.getKey().equals(student))
-        .filter(other -> other.getValue().stream().anyMatch(piece -> isIn(piece, own)))
+        .filter(other -> other.getValue().stream().anyMatch(piece -> isCopy(own, piece.methods())))
         .map(Map.Entry::getKey)
         .toList();
+  }
+
+  /** Returns whether other methods contain these, and the reference does not explain that. */
+  private boolean isCopy(Set<String> own, Set<String> others) {
+    if (!isIn(others, own)) {
+      return false;
+    }
+    Set<String> shared = new TreeSet<>(own);
+    shared.retainAll(others);
+    return !isIn(reference, shared);
   }
 
   private static boolean isIn(Set<String> others, Set<String> own) {

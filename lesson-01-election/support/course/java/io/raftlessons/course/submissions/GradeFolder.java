@@ -103,7 +103,7 @@ public final class GradeFolder {
   private void gradeAll(Path submissions) throws IOException, InterruptedException {
     Grader.checkSetup(lesson);
     out.println(sandbox.inWords());
-    List<SubmissionFolder.Entry> all = SubmissionFolder.list(submissions);
+    List<SubmissionFolder.Entry> all = SubmissionFolder.list(submissions, roster);
     roster.requireAStudent(all);
     Files.createDirectories(grades);
     if (submissions.toRealPath().startsWith(grades.toRealPath())) {
@@ -124,11 +124,23 @@ public final class GradeFolder {
       writeTables();
     }
     writeImports();
+    printGuesses(all);
+    equalCode.warnings().forEach(out::println);
     out.println(grades.resolve("grades.csv").toAbsolutePath());
     if (!failures.isEmpty()) {
       throw new CommandFailedException(
           "The grader has failed on these submissions, and has left their points empty. Remove the cause and grade again, or grade them by hand:\n"
               + String.join("\n", failures));
+    }
+  }
+
+  private void printGuesses(List<SubmissionFolder.Entry> all) {
+    List<SubmissionFolder.Entry> guessed =
+        all.stream().filter(submission -> !submission.guess().isEmpty()).toList();
+    if (!guessed.isEmpty()) {
+      out.println(
+          "The grader had to guess which files belong to one student. If a guess is wrong, add --roster with a row for each of those files:");
+      guessed.forEach(each -> out.println("  " + each.name() + ": " + each.guess()));
     }
   }
 
@@ -142,21 +154,22 @@ public final class GradeFolder {
       Map<String, String> failed = new TreeMap<>();
       List<SeparateScore> separate = gradeSeparately(grader, work, failed);
       failed.forEach((key, why) -> failures.add(name + ", only " + key + ": " + why));
-      keepFiles(name, work);
+      Path directory = Files.createDirectories(FileNames.resolve(grades, name));
+      keepFiles(name, work, directory);
       SubmissionReport parts = new SubmissionReport(track, Optional.of(score), hunt, separate);
       List<String> text = new ArrayList<>(parts.lines());
       failed
           .values()
           .forEach(why -> text.add("The grader has failed. Tell your instructor. " + why));
-      ScoreFiles.write(grades.resolve(name), score, text, SeparateScore.json(separate));
+      ScoreFiles.write(directory, score, text, SeparateScore.json(separate));
       if (track.isSeparate()) {
-        ScoreFiles.writeResults(grades.resolve(name), parts.gradescope(text));
+        ScoreFiles.writeResults(directory, parts.gradescope(text));
       }
       List<String> report = new ArrayList<>(List.of(sandbox.inWords()));
       report.addAll(text);
-      Files.write(grades.resolve(name).resolve("report.txt"), report);
+      Files.write(directory.resolve("report.txt"), report);
       if (parts.showsOnlySeparateExercise()) {
-        ScoreFiles.writePage(grades.resolve(name), text);
+        ScoreFiles.writePage(directory, text);
         out.println(name + ": " + text.get(0));
         parts.shown().stream().skip(1).forEach(each -> out.println("  " + each.summary()));
       } else {
@@ -226,17 +239,18 @@ public final class GradeFolder {
       cells.add(score.points(section));
     }
     cells.add(parts.hunt().map(Hunt.Result::points).orElse(0));
-    cells.add(note(score));
+    cells.add(note(submission, score));
     return new Row(submission, cells, OptionalInt.of(parts.grade()), parts.separate(), failed);
   }
 
   /** Returns why the score is limited, why tests were not run, and what is wrong with the files. */
-  private static String note(Score score) {
+  private static String note(SubmissionFolder.Entry submission, Score score) {
     Stream<String> notRun =
         score.grades().values().stream()
             .filter(grade -> grade.state() == Grade.State.NOT_RUN)
             .map(Grade::why);
-    return Stream.of(score.limit().stream(), notRun, score.warnings().stream())
+    Stream<String> guess = submission.guess().lines();
+    return Stream.of(guess, score.limit().stream(), notRun, score.warnings().stream())
         .flatMap(notes -> notes)
         .distinct()
         .collect(Collectors.joining("; "));
@@ -246,8 +260,7 @@ public final class GradeFolder {
    * Copies the graded files into the directory of the report, where JPlag finds them, and adds them
    * to the check for equal code.
    */
-  private void keepFiles(String student, Path work) throws IOException {
-    Path report = Files.createDirectories(grades.resolve(student));
+  private void keepFiles(String student, Path work, Path report) throws IOException {
     Map<Path, List<String>> textsByRoot = new TreeMap<>();
     try (Stream<Path> all = Files.walk(work)) {
       for (Path file : all.filter(each -> each.toString().endsWith(".java")).sorted().toList()) {

@@ -17,15 +17,16 @@ import java.util.stream.Stream;
  * was exported from Canvas.
  */
 final class GradeImports {
-  /**
-   * The columns that identify a student in Moodle. The full name alone does not identify a student.
-   */
+  /** The columns that describe a student in Moodle. */
   private static final List<String> MOODLE =
       List.of("Full name", "Identifier", "Username", "ID number", "Email address");
 
-  /** The columns that identify a student in Canvas. The name alone does not identify a student. */
+  /** The columns that describe a student in Canvas. */
   private static final List<String> CANVAS =
       List.of("Student", "ID", "SIS User ID", "SIS Login ID", "Section");
+
+  /** The columns that identify nobody, because several students can have the same value. */
+  private static final List<String> AMBIGUOUS = List.of("Full name", "Student", "Section");
 
   /** Tells an instructor which columns a roster needs. */
   static final String NEEDS =
@@ -95,7 +96,9 @@ final class GradeImports {
   }
 
   private static boolean isKnown(Map<String, String> student, List<String> columns) {
-    return columns.stream().skip(1).anyMatch(c -> !student.getOrDefault(c, "").isEmpty());
+    return columns.stream()
+        .filter(c -> !AMBIGUOUS.contains(c))
+        .anyMatch(c -> !student.getOrDefault(c, "").isEmpty());
   }
 
   private static List<String> values(Map<String, String> student, List<String> columns) {

@@ -192,11 +192,11 @@ public final class Grader {
       throws IOException, InterruptedException {
     StagedPart staged = new StagedPart(work, part.file());
     if (!staged.isSubmitted()) {
-      return SeparateScore.missing(exercise, part);
+      return staged.notFound(exercise, part);
     }
     Optional<String> refusal = staged.refusal();
     if (refusal.isPresent()) {
-      return SeparateScore.notGraded(exercise, part, refusal.get());
+      return SeparateScore.notGraded(exercise, part, refusal.get()).withNotes(staged.notes());
     }
     List<String> settings =
         List.of(
@@ -239,7 +239,7 @@ public final class Grader {
    * @param work an empty directory, into which the submission is copied
    */
   public Score grade(Path source, Path work) throws IOException, InterruptedException {
-    return grade(String.valueOf(source.getFileName()), List.of(source), work);
+    return grade(FileNames.of(source), List.of(source), work);
   }
 
   /**

@@ -153,7 +153,7 @@ public final class GradescopeRun {
         parts.add(result.orElse(SeparateScore.notGraded(exercise, part, TOO_SLOW)));
         hasFailed |= failed.contains(part.file());
       } else {
-        parts.add(SeparateScore.missing(exercise, part));
+        parts.add(new StagedPart(work, part.file()).notFound(exercise, part));
         // Grading the exercises copies the submission. If the grader failed there, a file may be
         // missing although the student has submitted it.
         hasFailed |= failed.contains(EXERCISES);

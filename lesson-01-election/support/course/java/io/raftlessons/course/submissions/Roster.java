@@ -65,6 +65,8 @@ public final class Roster {
         row.cell(synonym).ifPresent(cell -> student.putIfAbsent(column, cell));
       }
     }
+    // Canvas's ID is a whole number, which a spreadsheet may have saved as 1234.0.
+    student.computeIfPresent("ID", (column, id) -> id.replaceFirst("^(\\d+)[.,]00?$", "$1"));
     return student;
   }
 
@@ -75,13 +77,31 @@ public final class Roster {
 
   /**
    * Returns the names and ids of each student of a submission, by column. If the roster does not
-   * contain the submission, returns only what the submission's name reveals.
+   * identify a student, returns only what the submission's name reveals.
    */
   List<Map<String, String>> students(SubmissionFolder.Entry submission) {
-    String name = composed(submission.name());
-    String unzipped = name.replaceFirst("(?i)\\.zip$", "");
-    return List.copyOf(
-        students.getOrDefault(name, students.getOrDefault(unzipped, Set.of(submission.student()))));
+    Set<Map<String, String>> rows = rowsOf(submission.name());
+    if (rows.stream().anyMatch(GradeImports::isKnown)) {
+      return List.copyOf(rows);
+    }
+    // The roster may have the whole name of a folder that Moodle has saved.
+    List<Map<String, String>> ofFiles =
+        submission.files().stream()
+            .flatMap(path -> rowsOf(FileNames.of(path)).stream())
+            .distinct()
+            .toList();
+    if (ofFiles.size() > 1) {
+      return ofFiles;
+    }
+    Map<String, String> student = new TreeMap<>(submission.student());
+    ofFiles.forEach(student::putAll);
+    return List.of(student);
+  }
+
+  /** Returns the rows for the name of a file or submission. The roster may leave out ".zip". */
+  Set<Map<String, String>> rowsOf(String name) {
+    String unzipped = composed(name).replaceFirst("(?i)\\.zip$", "");
+    return students.getOrDefault(composed(name), students.getOrDefault(unzipped, Set.of()));
   }
 
   /** Returns whether the instructor has given a roster. */

@@ -2,6 +2,7 @@ package io.raftlessons.course.submissions;
 
 import io.raftlessons.course.grading.SeparateExercise;
 import io.raftlessons.course.grading.SeparateExercise.Part;
+import io.raftlessons.course.grading.SeparateScore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
  */
 record StagedPart(Path work, String file) {
   private static final String OWN_ROOTS = "separate";
+  private static final String OWN_RAFT = "io/raftlessons/emptypage";
 
   /** Returns the parts of an exercise that a staged submission contains. */
   static List<Part> submitted(SeparateExercise exercise, Path work) throws IOException {
@@ -31,10 +33,21 @@ record StagedPart(Path work, String file) {
     return submitted;
   }
 
-  /** Returns the source root that contains a staged file. */
+  /**
+   * Returns the directory that contains the part of a staged file. For a file of the exercises or
+   * of the hunt, that directory is {@code work}.
+   */
   static Path rootOf(Path work, Path staged) {
     Path relative = work.relativize(staged);
-    return relative.startsWith(OWN_ROOTS) ? work.resolve(relative.subpath(0, 2)) : work;
+    if (relative.startsWith(OWN_ROOTS)) {
+      return work.resolve(relative.subpath(0, 2));
+    }
+    return relative.startsWith(OWN_RAFT) ? work.resolve(OWN_RAFT) : work;
+  }
+
+  /** Returns the file with a line for each submitted file that could not be read. */
+  static Path problemsFile(Path work) {
+    return work.resolve("problems.txt");
   }
 
   Path ownRoot() {
@@ -52,13 +65,29 @@ record StagedPart(Path work, String file) {
         : Optional.empty();
   }
 
-  /** Returns the file with a line for each choice between versions of the part's files. */
+  /** Returns the file with a line for each skipped step and each choice between versions. */
   Path notesFile() {
     return work.resolve(file + ".notes");
   }
 
+  /** Returns the notes on this part, after those on the files that could not be read. */
   List<String> notes() throws IOException {
-    return Files.exists(notesFile()) ? Files.readAllLines(notesFile()) : List.of();
+    List<String> notes = new ArrayList<>();
+    for (Path lines : List.of(problemsFile(work), notesFile())) {
+      if (Files.exists(lines)) {
+        notes.addAll(Files.readAllLines(lines));
+      }
+    }
+    return notes;
+  }
+
+  /** Returns 0 points for a part that was not found. An unreadable file may contain the part. */
+  SeparateScore notFound(SeparateExercise exercise, Part part) throws IOException {
+    if (!Files.exists(problemsFile(work))) {
+      return SeparateScore.missing(exercise, part);
+    }
+    return SeparateScore.notGraded(
+        exercise, part, "no readable " + file + ": " + String.join("; ", notes()));
   }
 
   /** Returns the source root from which the part is compiled. */

@@ -9,12 +9,15 @@ import io.raftlessons.course.exercise.SourceFile;
 import io.raftlessons.course.exercise.Starter;
 import io.raftlessons.course.exercise.StudentPart;
 import io.raftlessons.course.grading.SeparateExercise;
+import io.raftlessons.course.steps.SkipComment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The files that a student submitted for a lesson. These files are recognized by their names, in
@@ -49,7 +52,7 @@ public record Submission(
    */
   public static Submission stage(Lesson lesson, List<Path> sources, Path exercises)
       throws IOException {
-    SubmittedFiles submitted = SubmittedFiles.read(sources);
+    SubmittedFiles submitted = read(sources, exercises);
     List<SourceFile> all = submitted.javaFiles();
     // The other parts come first, so that they are graded even if the exercises are refused.
     stageSeparateExercises(lesson, all, exercises);
@@ -77,19 +80,33 @@ public record Submission(
     return new Submission(exercises, missing, found, notes);
   }
 
+  /** Reads the files, and records the unreadable ones for the reports of the separate parts. */
+  private static SubmittedFiles read(List<Path> sources, Path work) throws IOException {
+    try {
+      SubmittedFiles submitted = SubmittedFiles.read(sources);
+      if (!submitted.problems().isEmpty()) {
+        write(StagedPart.problemsFile(work), String.join("\n", submitted.problems()));
+      }
+      return submitted;
+    } catch (RefusedFilesException e) {
+      write(StagedPart.problemsFile(work), String.valueOf(e.getMessage()));
+      throw e;
+    }
+  }
+
   private static void stageSeparateExercises(Lesson lesson, List<SourceFile> all, Path exercises)
       throws IOException {
     OwnRaftFiles rule = new OwnRaftFiles(lesson.number());
     for (String main : rule.standaloneFiles()) {
       StagedPart part = new StagedPart(exercises, main);
-      stagePart(rule, all, part, part.ownRoot());
+      stagePart(lesson, all, part, part.ownRoot());
     }
     // Lesson 1's Raft belongs to lesson 2's grader.
     if (SeparateExercise.of(lesson).isEmpty()) {
       return;
     }
     StagedPart raft = new StagedPart(exercises, OwnRaftFiles.MY_RAFT);
-    stagePart(rule, all, raft, exercises);
+    stagePart(lesson, all, raft, exercises);
     for (SourceFile file : all) {
       // A class with a wrong package is staged too, so that the student learns of that mistake.
       if (file.name().equals(raft.file())
@@ -101,14 +118,24 @@ public record Submission(
   }
 
   /** Copies the files of a part into a source root. Two versions of a file cost only that part. */
-  private static void stagePart(OwnRaftFiles rule, List<SourceFile> all, StagedPart part, Path root)
+  private static void stagePart(Lesson lesson, List<SourceFile> all, StagedPart part, Path root)
       throws IOException {
+    OwnRaftFiles rule = new OwnRaftFiles(lesson.number());
     FileChoice choice = new FileChoice();
+    Set<String> notes = new LinkedHashSet<>();
     try {
       for (Map.Entry<String, String> file : rule.solution(part.file(), all, choice).entrySet()) {
         write(root.resolve(file.getKey()), file.getValue());
+        SkipComment.gradedLabelIn(file.getValue(), lesson.number())
+            .ifPresent(
+                step ->
+                    notes.add(
+                        "skipped step "
+                            + step
+                            + ": the code up to that step comes from the reference"));
       }
-      write(part.notesFile(), String.join("\n", choice.notes()));
+      notes.addAll(choice.notes());
+      write(part.notesFile(), String.join("\n", notes));
     } catch (RefusedFilesException twoVersions) {
       write(part.refusalFile(), String.valueOf(twoVersions.getMessage()));
     }

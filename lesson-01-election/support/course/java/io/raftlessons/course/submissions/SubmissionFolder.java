@@ -5,9 +5,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -24,12 +27,9 @@ final class SubmissionFolder {
   private static final Pattern MOODLE =
       Pattern.compile("(?<name>.+)_(?<id>\\d+)_assignsubmission_(?:file|onlinetext)(?:_.*)?");
 
-  /**
-   * Matches a name that Canvas has created, such as {@code doejane_LATE_1234_5678_MyElection.java}.
-   * In this example, 1234 is the id of the student, and 5678 is the id of the file.
-   */
-  private static final Pattern CANVAS =
-      Pattern.compile("(?<name>.+?)(?:_LATE)?_(?<id>\\d+)_\\d+_.+");
+  /** The files of the grader, which lie beside the directories of the submissions' reports. */
+  private static final List<String> TABLES =
+      List.of("grades.csv", "leaderboard.csv", "moodle.csv", "canvas.csv");
 
   /**
    * A submission.
@@ -39,42 +39,55 @@ final class SubmissionFolder {
    * @param files the directories and files of the submission
    * @param student identifies the student by columns of Moodle's or Canvas's table of grades; empty
    *     if the name does not reveal the student
+   * @param guess tells the instructor how the files were grouped, if that is uncertain; usually ""
    */
-  record Entry(String name, List<Path> files, Map<String, String> student) {}
+  record Entry(String name, List<Path> files, Map<String, String> student, String guess) {
+    Entry(String name, List<Path> files, Map<String, String> student) {
+      this(name, files, student, "");
+    }
+  }
 
   private SubmissionFolder() {}
 
-  /** Returns the submissions, sorted by name. */
-  static List<Entry> list(Path folder) throws IOException {
-    Map<String, Entry> entries = new LinkedHashMap<>();
+  /** Returns the submissions in the order of their files. No two have the same name. */
+  static List<Entry> list(Path folder, Roster roster) throws IOException {
+    List<Entry> entries = new ArrayList<>();
+    Map<String, Entry> ofMoodle = new LinkedHashMap<>();
+    CanvasFiles ofCanvas = new CanvasFiles(roster);
     try (Stream<Path> files = Files.list(folder)) {
-      for (Path file : files.sorted().toList()) {
-        String name = String.valueOf(file.getFileName());
-        if (!name.startsWith(".") && !DesktopFiles.matches(name)) {
-          Entry entry = entry(name, Files.isDirectory(file));
-          entries.computeIfAbsent(entry.name(), first -> entry).files().add(file);
+      for (Path file : files.filter(each -> !DesktopFiles.matches(each)).sorted().toList()) {
+        String name = FileNames.of(file);
+        Matcher moodle = MOODLE.matcher(name);
+        if (moodle.matches()) {
+          Entry entry = moodleEntry(moodle.group("name"), moodle.group("id"));
+          ofMoodle.computeIfAbsent(entry.name(), first -> entry).files().add(file);
+        } else if (!name.startsWith(".") && !ofCanvas.add(file)) {
+          entries.add(new Entry(name, List.of(file), Map.of()));
         }
       }
     }
-    return List.copyOf(entries.values());
+    entries.addAll(ofMoodle.values());
+    entries.addAll(ofCanvas.submissions());
+    entries.sort(Comparator.comparing(entry -> entry.files().get(0)));
+    return withUniqueNames(entries);
   }
 
-  private static Entry entry(String file, boolean isDirectory) {
-    Matcher moodle = MOODLE.matcher(file);
-    if (moodle.matches()) {
-      return entry(moodle, "Full name", "Identifier", "Participant ");
-    }
-    Matcher canvas = CANVAS.matcher(file);
-    if (!isDirectory && canvas.matches()) {
-      return entry(canvas, "Student", "ID", "");
-    }
-    return new Entry(file, new ArrayList<>(), Map.of());
+  private static Entry moodleEntry(String name, String id) {
+    Map<String, String> student = Map.of("Full name", name, "Identifier", "Participant " + id);
+    return new Entry(name + "_" + id, new ArrayList<>(), student);
   }
 
-  private static Entry entry(Matcher saved, String nameColumn, String idColumn, String prefix) {
-    String name = saved.group("name");
-    String id = saved.group("id");
-    return new Entry(
-        name + "_" + id, new ArrayList<>(), Map.of(nameColumn, name, idColumn, prefix + id));
+  /** Adds a number to each name that is taken, so that no report overwrites another one. */
+  private static List<Entry> withUniqueNames(List<Entry> entries) {
+    Set<String> taken = new HashSet<>(TABLES);
+    List<Entry> unique = new ArrayList<>();
+    for (Entry entry : entries) {
+      String name = entry.name();
+      for (int number = 2; !taken.add(name); number++) {
+        name = entry.name() + " (" + number + ")";
+      }
+      unique.add(new Entry(name, entry.files(), entry.student(), entry.guess()));
+    }
+    return unique;
   }
 }

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Enumeration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -37,6 +38,8 @@ final class SubmittedFiles {
           "(^|/)(target/[^/]+(/|\\.zip$)|src/test/(resources|bugs)/|released/(solution-|starters)"
               + "|earlier-work/|node_modules/|__MACOSX/|\\.[^./][^/]*$"
               + "|\\.(git|github|ci|mvn|m2|gradle|cache|venv|history|idea|metadata|settings|vscode[^/]*)/)");
+
+  private static final Pattern OTHER_ARCHIVE = Pattern.compile("(?i)\\.(rar|7z|tar|t?gz|bz2|xz)$");
 
   private static final int MAX_FILES = 50_000;
   private static final int MAX_JAVA_BYTES = 50 << 20;
@@ -74,14 +77,19 @@ final class SubmittedFiles {
       if (Files.isDirectory(source)) {
         submitted.addDirectory(source, "");
       } else {
-        submitted.addFile(source, String.valueOf(source.getFileName()));
+        submitted.addFile(source, FileNames.of(source));
       }
     }
     if (submitted.files >= MAX_FILES) {
       submitted.problems.add("the grader has read only the first " + MAX_FILES + " files");
     }
+    if (submitted.javaFiles.isEmpty()) {
+      submitted.unread.stream()
+          .filter(OTHER_ARCHIVE.asPredicate())
+          .forEach(name -> submitted.problems.add(name + " cannot be opened. Hand in a zip file"));
+    }
     if (submitted.javaFiles.isEmpty() && !submitted.problems.isEmpty()) {
-      throw new RefusedFilesException(submitted.problems.get(0));
+      throw new RefusedFilesException(String.join("; ", submitted.problems()));
     }
     return submitted;
   }
@@ -106,7 +114,7 @@ final class SubmittedFiles {
       children = listed.sorted().toList();
     }
     for (Path child : children) {
-      String path = prefix + child.getFileName();
+      String path = prefix + FileNames.of(child);
       if (files >= MAX_FILES) {
         return;
       } else if (Files.isDirectory(child, NOFOLLOW_LINKS) && !isIgnored(path + "/")) {
@@ -118,10 +126,14 @@ final class SubmittedFiles {
   }
 
   private void addFile(Path file, String path) throws IOException {
-    if (isZip(path)) {
+    if (isZip(path) && FileNames.fitsLocale(file)) {
       addZip(file, path, 0);
-    } else {
-      try (InputStream in = Files.newInputStream(file)) {
+      return;
+    }
+    try (InputStream in = Files.newInputStream(file)) {
+      if (isZip(path)) {
+        addCopyOfZip(in, path, 0); // ZipFile cannot open a path that does not fit the locale.
+      } else {
         add(path, in);
       }
     }
@@ -133,7 +145,7 @@ final class SubmittedFiles {
     return IGNORED.matcher(slashes.replaceFirst("src/exercise/java/.*/", "")).find();
   }
 
-  private static boolean isZip(String name) {
+  static boolean isZip(String name) {
     return name.toLowerCase(Locale.ROOT).endsWith(".zip");
   }
 
@@ -143,26 +155,44 @@ final class SubmittedFiles {
    */
   private void addZip(Path zip, String name, int depth) throws IOException {
     try (ZipFile archive = new ZipFile(zip.toFile(), StandardCharsets.ISO_8859_1)) {
+      ZipCheck check = new ZipCheck(zip);
       Enumeration<? extends ZipEntry> entries = archive.entries();
       while (files < MAX_FILES && entries.hasMoreElements()) {
         ZipEntry entry = entries.nextElement();
         String path = name + "/" + entry.getName();
+        if (check.hasDamagedName(entry)) {
+          problems.add(name + " is damaged: one of its files has two different names");
+        }
         if (!entry.isDirectory() && !isIgnored(path)) {
-          try (InputStream in = archive.getInputStream(entry)) {
-            if (isZip(path) && depth < MAX_NESTED_ZIPS && zips < MAX_ZIPS) {
-              addNestedZip(in, path, depth + 1);
-            } else {
-              add(path, in);
-            }
-          }
+          addEntry(archive, entry, path, depth);
         }
       }
-    } catch (ZipException | EOFException e) {
-      problems.add(name + " cannot be unzipped: " + e.getMessage());
+    } catch (ZipException | EOFException | IllegalArgumentException e) {
+      // ZipFile throws IllegalArgumentException for a name or a comment that it cannot decode.
+      problems.add(
+          "%s cannot be unzipped: it is damaged, or has a password or an unusual compression (%s)"
+              .formatted(name, reason(e)));
     }
   }
 
-  private void addNestedZip(InputStream in, String name, int depth) throws IOException {
+  private void addEntry(ZipFile archive, ZipEntry entry, String path, int depth)
+      throws IOException {
+    try (InputStream in = ZipCheck.open(archive, entry)) {
+      if (isZip(path) && depth < MAX_NESTED_ZIPS && zips < MAX_ZIPS) {
+        addCopyOfZip(in, path, depth + 1);
+      } else {
+        add(path, in);
+      }
+    } catch (ZipException | EOFException e) {
+      problems.add(path + " is damaged: " + reason(e));
+    }
+  }
+
+  private static String reason(Exception damage) {
+    return Objects.requireNonNullElse(damage.getMessage(), "the data ends too early");
+  }
+
+  private void addCopyOfZip(InputStream in, String name, int depth) throws IOException {
     files++;
     zips++;
     Path copy = Files.createTempFile("submission", ".zip");

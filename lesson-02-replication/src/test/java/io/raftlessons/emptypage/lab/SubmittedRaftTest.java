@@ -159,6 +159,38 @@ class SubmittedRaftTest {
   }
 
   @Test
+  @Tag("slow")
+  @Tag("release")
+  void skippedStepKeepsItsPointsAndIsNamedInTheTableAndTheReport() throws Exception {
+    String ours = OurSteps.studentFilesAfter(OurSteps.labelled("6.1", "skip")).get("MyRaft.java");
+    Files.writeString(Files.createDirectories(root.resolve("in/ann")).resolve("MyRaft.java"), ours);
+    submit("bob", CLEAR, CLEAR);
+    gradeFolder();
+
+    List<String> rows = Files.readAllLines(root.resolve("out/grades.csv"));
+    assertThat(rows.get(1)).contains(",\"the reference (skipped step 6.1)\",100,");
+    assertThat(rows.get(2)).contains(",\"the reference\",100,");
+    assertThat(root.resolve("out/ann/report.txt")).content().contains("skipped step 6.1");
+  }
+
+  @Test
+  @Tag("slow")
+  @Tag("release")
+  void damagedZipIsCalledDamagedInTheTrackOfMyRaft() throws Exception {
+    System.setProperty(TRACK, "own_raft");
+    Path ann = Files.createDirectories(root.resolve("in/ann"));
+    Files.writeString(ann.resolve("raft.zip"), "PK");
+    gradeFolder();
+    Files.writeString(ann.resolve("Helper.java"), "class Helper {}");
+    Path results = root.resolve("results.json");
+    GradeSubmission.main(new String[] {ann.toString(), results.toString()});
+
+    for (Path report : List.of(root.resolve("out/ann/report.txt"), results)) {
+      assertThat(report).content().contains("raft.zip", "damaged").doesNotContain("has no MyRaft");
+    }
+  }
+
+  @Test
   void unknownTrackIsRefusedWithTheKnownOnes() {
     System.setProperty(TRACK, "raft");
     assertThatThrownBy(this::gradeFolder).hasMessageContaining("Choose exercises or own_raft");

@@ -11,6 +11,7 @@ import io.raftlessons.emptypage.steps.StepCheck;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -66,6 +67,19 @@ public final class OurSteps {
   /** Returns our files after a step as the student's, by names such as {@code MyRaft.java}. */
   public static Map<String, String> studentFilesAfter(ChapterStep step) throws IOException {
     return states(step).studentFilesAfter(step, RaftLesson.of(goalOf(step)).packageName());
+  }
+
+  /** Returns the student's files after each step of some chapters, in reading order. */
+  static Map<ChapterStep, List<String>> codeAfterSteps(List<RaftLesson> parts) throws IOException {
+    Map<ChapterStep, List<String>> code = new LinkedHashMap<>();
+    for (Goal goal : Goal.values()) {
+      if (parts.contains(RaftLesson.of(goal))) {
+        for (ChapterStep step : of(goal)) {
+          code.put(step, List.copyOf(studentFilesAfter(step).values()));
+        }
+      }
+    }
+    return code;
   }
 
   static SolutionStates states(ChapterStep step) throws IOException {

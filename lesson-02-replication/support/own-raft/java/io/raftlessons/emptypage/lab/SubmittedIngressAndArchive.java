@@ -4,6 +4,7 @@ import io.raftlessons.course.Lesson;
 import io.raftlessons.course.TextFile;
 import io.raftlessons.course.grading.SeparateExercise;
 import io.raftlessons.course.grading.SeparateScore;
+import io.raftlessons.course.steps.ChapterStep;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,6 +49,11 @@ public final class SubmittedIngressAndArchive implements SeparateExercise {
       texts.add(TextFile.readString(LessonStep.ours(chapter, file)));
     }
     return texts;
+  }
+
+  @Override
+  public Map<ChapterStep, List<String>> codeAfterSteps() throws IOException {
+    return OurSteps.codeAfterSteps(CHAPTERS);
   }
 
   @Override

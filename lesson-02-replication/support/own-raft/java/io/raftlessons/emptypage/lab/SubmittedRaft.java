@@ -6,7 +6,10 @@ import io.raftlessons.course.UsageException;
 import io.raftlessons.course.grading.SeparateExercise;
 import io.raftlessons.course.grading.SeparateScore;
 import io.raftlessons.course.grading.SubmittedParts;
+import io.raftlessons.course.steps.ChapterStep;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +51,26 @@ public final class SubmittedRaft implements SeparateExercise {
       }
     }
     return texts;
+  }
+
+  /** Returns our plain and tuned solutions of all lessons, because all of them are public. */
+  @Override
+  public List<String> referenceCode() throws IOException {
+    List<String> texts = new ArrayList<>();
+    for (RaftLesson lesson : RaftLesson.rafts()) {
+      for (String name : List.of(LessonStep.PLAIN_RAFT, "PlainStore.java", "TunedRaft.java")) {
+        Path file = LessonStep.ours(lesson, name);
+        if (Files.exists(file)) {
+          texts.add(lesson.asStudentsClass(TextFile.readString(file)));
+        }
+      }
+    }
+    return texts;
+  }
+
+  @Override
+  public Map<ChapterStep, List<String>> codeAfterSteps() throws IOException {
+    return OurSteps.codeAfterSteps(RaftLesson.rafts());
   }
 
   @Override

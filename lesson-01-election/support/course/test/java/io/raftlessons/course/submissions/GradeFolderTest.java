@@ -67,10 +67,10 @@ class GradeFolderTest {
             "student,points,rules,scenarios,simulation,exploration,hunt,note,equal_code",
             "\"'=1+2 \"\"Bob\"\".rar\""
                 + ZERO
-                + "\"missing: MyElection.java; found: =1+2 \"\"Bob\"\".rar\",\"\"",
+                + "\"'=1+2 \"\"Bob\"\".rar cannot be opened. Hand in a zip file\",\"\"",
             "\"broken.zip\""
                 + ZERO
-                + "\"broken.zip cannot be unzipped: zip END header not found\",\"\"",
+                + "\"broken.zip cannot be unzipped: it is damaged, or has a password or an unusual compression (zip END header not found)\",\"\"",
             "\"empty\"" + ZERO + "\"missing: MyElection.java\",\"\"",
             "\"versions\""
                 + ZERO
@@ -160,6 +160,9 @@ class GradeFolderTest {
             "\"Student\",\"ID\",\"SIS User ID\",\"SIS Login ID\",\"Section\",\"Lesson 1\"",
             "\"    Points Possible\",\"\",\"\",\"\",\"\",100",
             "\"doejane\",\"1234\",\"\",\"\",\"\",0");
+    assertThat(console.toString(StandardCharsets.UTF_8))
+        .contains("guess", "--roster", "89_more.txt");
+    assertThat(directory.resolve("grades/grades.csv")).content().contains("graded together");
   }
 
   @Test
@@ -176,7 +179,12 @@ class GradeFolderTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"submission,Matrikel\nteam,1", "submission,Email\nother,a@b", "submission,ID"})
+      strings = {
+        "submission,Matrikel\nteam,1",
+        "submission,Email\nother,a@b",
+        "submission,ID",
+        "submission,Section\nteam,A"
+      })
   void rosterThatIdentifiesNoStudentIsRejectedBeforeTheGrading(String table) throws Exception {
     submission("team/notes.txt", "");
     Path roster = Files.writeString(directory.resolve("roster.csv"), table);

@@ -65,6 +65,12 @@ class RosterTest {
   }
 
   @Test
+  void idThatASpreadsheetHasSavedWithDecimalsIsAWholeNumber() throws IOException {
+    assertThat(students("team", "submission,ID\nteam,1200.0\n", "UTF-8"))
+        .containsExactly(Map.of("ID", "1200"));
+  }
+
+  @Test
   void quoteThatIsNeverClosedIsRejectedWithItsLine() {
     assertThatThrownBy(() -> students("b", "submission,ID\na,\"1\nb,2\n", "UTF-8"))
         .isInstanceOf(UsageException.class)

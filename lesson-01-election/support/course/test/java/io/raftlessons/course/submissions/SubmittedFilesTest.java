@@ -235,6 +235,24 @@ class SubmittedFilesTest {
   }
 
   @Test
+  void zipWithAnyFlippedBitGivesTheSameTextOrIsCalledDamaged() throws IOException {
+    write("Other.java", "");
+    byte[] whole = zip("MyElection.java", TEXT.getBytes(StandardCharsets.UTF_8));
+    for (int bit = 0; bit < whole.length * 8; bit++) {
+      byte[] flipped = whole.clone();
+      flipped[bit / 8] ^= (byte) (1 << (bit % 8));
+      SubmittedFiles files = read("work.zip", flipped);
+      if (!files.javaFiles().contains(new SourceFile("work.zip/MyElection.java", TEXT))) {
+        assertThat(files.problems().toString())
+            .as("bit %s", bit)
+            .contains("damaged")
+            .doesNotContain("null");
+      }
+    }
+    assertThat(read("work.zip", whole).problems()).isEmpty();
+  }
+
+  @Test
   void otherFilesAreOnlyListed() throws IOException {
     SubmittedFiles files = read("Election.java", new byte[0]);
     assertThat(texts(files)).isEmpty();
