@@ -3,11 +3,14 @@ package io.raftlessons.membership;
 import io.raftlessons.core.RaftConfig;
 import io.raftlessons.core.Step;
 import io.raftlessons.runtime.PeerIdentity;
+import io.raftlessons.runtime.Reasons;
 import io.raftlessons.runtime.Transport;
 import io.raftlessons.wire.Server;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,7 +63,13 @@ final class MoveCheck {
     if (transport == null) {
       return nobody();
     }
-    CompletableFuture<Optional<PeerIdentity>> answer = transport.identify(id, address, limit);
+    CompletableFuture<Optional<PeerIdentity>> answer;
+    try {
+      answer = transport.identify(id, address, limit);
+    } catch (RuntimeException e) {
+      answer = new CompletableFuture<>();
+      answer.completeExceptionally(e);
+    }
     if (!answer.isDone()) {
       var unused = answer.whenComplete((identity, failure) -> wakeUp.run());
     }
@@ -100,7 +109,17 @@ final class MoveCheck {
 
     /** Returns why the move must fail; empty if it is allowed. Needs {@link #isChecked}. */
     Optional<String> refusal() {
-      return atNewAddress.getNow(Optional.empty()).flatMap(this::difference).map(this::explain);
+      try {
+        return atNewAddress.getNow(Optional.empty()).flatMap(this::difference).map(this::explain);
+      } catch (CompletionException | CancellationException e) {
+        // An exception on the raft loop would stop the leader.
+        return Optional.of(
+            "cannot check the move to "
+                + address
+                + ", because Transport.identify failed ("
+                + Reasons.of(e)
+                + "). Nothing has changed, so you can retry");
+      }
     }
 
     /** Returns what shows that a process is not the member; empty if it may be the member. */

@@ -143,6 +143,46 @@ class CopiedIdTest {
     assertMoves(member, member);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void failedProbeOfEitherAddressFailsOnlyTheCall(boolean atNewAddress) throws IOException {
+    start(3);
+    String failing = atNewAddress ? NEW : member;
+    PeerIdentity identity = new PeerIdentity(FIRST_PROCESS, diskOf(member));
+    group.host(leader.id()).identities =
+        address ->
+            address.equals(failing)
+                ? CompletableFuture.failedFuture(new IOException("no route"))
+                : CompletableFuture.completedFuture(Optional.of(identity));
+    assertProbeFails("no route");
+  }
+
+  @Test
+  void cancelledProbeFailsOnlyTheCall() throws IOException {
+    start(3);
+    CompletableFuture<Optional<PeerIdentity>> cancelled = new CompletableFuture<>();
+    cancelled.cancel(false);
+    group.host(leader.id()).identities = address -> cancelled;
+    assertProbeFails("you can retry");
+  }
+
+  @Test
+  void probeThatThrowsFailsOnlyTheCall() throws IOException {
+    start(3);
+    group.host(leader.id()).identities =
+        address -> {
+          throw new IllegalStateException("not connected");
+        };
+    assertProbeFails("not connected");
+  }
+
+  private void assertProbeFails(String cause) {
+    assertThat(group.outcome(leader.addVoter(member, NEW, 0, TIMEOUT)))
+        .contains("Transport.identify", cause);
+    assertThat(addressOf(member)).isEqualTo(member);
+    assertThat(group.await(leader.barrier())).isCompleted();
+  }
+
   @Test
   void laterChangeWaitsUntilTheNewAddressHasAnswered() throws IOException {
     start(3);
