@@ -31,6 +31,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The calls that every server of a group with changing members offers. The servers of lessons 3 and
@@ -47,6 +49,8 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 public abstract class AbstractMembershipNode extends AbstractReplicationNode {
+  private static final Logger LOG = LoggerFactory.getLogger(AbstractMembershipNode.class);
+
   private final ServerParts parts;
   private final Replica replica;
   private final OpenCalls<ServerFuture<ChangeResult>> changes;
@@ -71,6 +75,7 @@ public abstract class AbstractMembershipNode extends AbstractReplicationNode {
     configuration = ConfigurationStatus.of(parts.history());
     transport = host.transport();
     transport.leadership(() -> state() == Role.LEADER);
+    warnOfNewAddresses(Configuration.getDefaultInstance(), configuration.latest());
     transport.members(configuration.latest());
     if (parts.membership() instanceof AbstractMembership membership) {
       // A server refuses the wake-up only if it has stopped, or has many steps to run anyway.
@@ -105,7 +110,23 @@ public abstract class AbstractMembershipNode extends AbstractReplicationNode {
         .collect(Collectors.joining("; "));
   }
 
+  /**
+   * Logs each new address that the transport cannot use. Such an address is no error, because it
+   * may be a label for which the program gives the transport the real address later.
+   */
+  private void warnOfNewAddresses(Configuration before, Configuration after) {
+    for (Server server : after.getServersList()) {
+      Server known = Configurations.find(before, server.getId());
+      if (known == null || !known.getAddress().equals(server.getAddress())) {
+        transport
+            .addressProblem(server.getId(), server.getAddress())
+            .ifPresent(problem -> LOG.warn("{} may be unreachable: {}", server.getId(), problem));
+      }
+    }
+  }
+
   private void configurationChanged(ConfigurationChanged changed) {
+    warnOfNewAddresses(configuration.latest(), changed.latest());
     configuration =
         new ConfigurationStatus(
             changed.latest(), changed.latestIndex(), changed.committed(), changed.committedIndex());
@@ -124,9 +145,7 @@ public abstract class AbstractMembershipNode extends AbstractReplicationNode {
     Objects.requireNonNull(first, "first");
     return ask(
         step -> {
-          Optional<String> unusable = FirstAddresses.problem(first, transport);
-          Optional<String> refused =
-              unusable.isPresent() ? unusable : parts.membership().bootstrap(step, first);
+          Optional<String> refused = parts.membership().bootstrap(step, first);
           if (refused.isPresent()) {
             throw MembershipException.invalid(refused.get());
           }
@@ -163,8 +182,8 @@ public abstract class AbstractMembershipNode extends AbstractReplicationNode {
    * another disk, or a second process while the member runs. If nobody answers, the address
    * changes. So start a new server before you add it.
    *
-   * @param address the "host:port" of the server. The call fails with INVALID if the transport
-   *     cannot use it, for example because the host name has an underscore
+   * @param address the "host:port" of the server. If the transport cannot use it, this server logs
+   *     a warning, because the program may still give the transport the real address
    * @param prevIndex the log index of the configuration on which the caller bases the change. If it
    *     is not the newest one, the call fails with CONFLICT. 0 accepts any configuration. This is
    *     checked for the first log entry of the change, but not for the later entry that gives the
@@ -175,7 +194,7 @@ public abstract class AbstractMembershipNode extends AbstractReplicationNode {
    */
   public CompletableFuture<ChangeResult> addVoter(
       String id, String address, long prevIndex, Duration timeout) {
-    return add(new Change.AddVoter(id, address), id, address, prevIndex, timeout);
+    return change(new Change.AddVoter(id, address), prevIndex, timeout);
   }
 
   /**
@@ -184,7 +203,7 @@ public abstract class AbstractMembershipNode extends AbstractReplicationNode {
    */
   public CompletableFuture<ChangeResult> addNonvoter(
       String id, String address, long prevIndex, Duration timeout) {
-    return add(new Change.AddNonvoter(id, address), id, address, prevIndex, timeout);
+    return change(new Change.AddNonvoter(id, address), prevIndex, timeout);
   }
 
   /**
@@ -202,25 +221,6 @@ public abstract class AbstractMembershipNode extends AbstractReplicationNode {
    */
   public CompletableFuture<ChangeResult> removeServer(String id, long prevIndex, Duration timeout) {
     return change(new Change.RemoveServer(id), prevIndex, timeout);
-  }
-
-  /** Makes a change unless it gives a server an address that the transport cannot use. */
-  private CompletableFuture<ChangeResult> add(
-      Change change, String id, String address, long prevIndex, Duration timeout) {
-    Server member = Configurations.find(configuration.latest(), id);
-    boolean isStored = member != null && member.getAddress().equals(address);
-    // A follower answers with NotLeader, because only the leader's transport must know the server.
-    Optional<String> problem =
-        isStored || state() != Role.LEADER
-            ? Optional.empty()
-            : transport.addressProblem(id, address);
-    if (problem.isEmpty()) {
-      return change(change, prevIndex, timeout);
-    }
-    return ask(
-        step -> {
-          throw MembershipException.invalid(problem.get());
-        });
   }
 
   private CompletableFuture<ChangeResult> change(Change change, long prevIndex, Duration timeout) {

@@ -1,7 +1,6 @@
 package io.raftlessons.snapshots;
 
 import io.raftlessons.membership.Configurations;
-import io.raftlessons.membership.FirstAddresses;
 import io.raftlessons.replication.DurableStateMachine;
 import io.raftlessons.replication.SegmentedLogStore;
 import io.raftlessons.replication.StateMachine;
@@ -20,7 +19,6 @@ import io.raftlessons.runtime.Transport;
 import io.raftlessons.wire.Configuration;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -184,12 +182,7 @@ public final class RaftBuilder {
             disk, System::currentTimeMillis, FileSnapshotStore.Options.defaults(STATE_DIRECTORY));
     String address = start(transport); // first, so that no group begins with an unusable address
     if (first != null && !Raft.hasExistingState(stable, log, snapshots)) {
-      Configuration configuration = first.apply(address);
-      Optional<String> problem = FirstAddresses.problem(configuration, transport);
-      if (problem.isPresent()) {
-        throw new IllegalArgumentException(problem.get());
-      }
-      Raft.bootstrapCluster(stable, log, snapshots, configuration);
+      Raft.bootstrapCluster(stable, log, snapshots, first.apply(address));
     }
     RealHost host = direct ? RealHost.direct(id, transport) : new RealHost(id, transport);
     owned.add(host::close);

@@ -6,8 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftlessons.core.RaftConfig;
 import io.raftlessons.core.Role;
-import io.raftlessons.membership.Configurations;
-import io.raftlessons.membership.MembershipException;
 import io.raftlessons.membership.ReadLevel;
 import io.raftlessons.replication.StateMachine;
 import io.raftlessons.runtime.FreePorts;
@@ -43,7 +41,7 @@ class RaftBuilderTest {
   private static final Duration SOON = Duration.ofSeconds(20);
   private static final byte[] COMMAND = new byte[0];
 
-  private static final class Count implements StateMachine {
+  static final class Count implements StateMachine {
     int count;
 
     @Override
@@ -105,39 +103,6 @@ class RaftBuilderTest {
         String thread = raft.read(() -> Thread.currentThread().getName()).join();
         assertThat(thread).isEqualTo(direct ? "network-built-a" : "built-a-apply");
       }
-    }
-  }
-
-  @Test
-  void malformedAddressOfANewServerIsRefusedAndChangesNothing() throws IOException {
-    try (Raft raft = builder("a").listen(freeAddress()).bootstrap().open(directory, new Count())) {
-      applyAsLeader(raft);
-
-      assertThatThrownBy(raft.addVoter("b", "raft_2:7001", 0, SOON)::join)
-          .hasCauseInstanceOf(MembershipException.class)
-          .hasMessageContainingAll("address of b", "underscore");
-      assertThatThrownBy(raft.addNonvoter("b", "raft-2", 0, SOON)::join)
-          .hasMessageContaining("the port is missing");
-      assertThat(raft.getConfiguration().latest().getServersCount()).isEqualTo(1);
-    }
-  }
-
-  @Test
-  void malformedAddressIsRefusedInAFirstConfigurationButNotInAStoredOne() throws IOException {
-    Configuration first =
-        Configuration.newBuilder()
-            .addServers(Configurations.voter("built-a", "raft_1:7001"))
-            .addServers(Configurations.nonvoter("b", "raft_2:7001"))
-            .build();
-    RaftBuilder listening = builder("a").listen(freeAddress()).bootstrap(first);
-    assertThatThrownBy(() -> listening.open(directory, new Count()))
-        .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContainingAll("address of b", "underscore");
-
-    builder("a").bootstrap(first).open(directory, new Count()).close(); // in memory
-    try (Raft raft = listening.open(directory, new Count())) {
-      applyAsLeader(raft);
-      assertThat(raft.addNonvoter("b", "raft_2:7001", 0, SOON)).succeedsWithin(SOON);
     }
   }
 

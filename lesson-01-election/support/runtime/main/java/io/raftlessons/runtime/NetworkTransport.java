@@ -3,6 +3,7 @@ package io.raftlessons.runtime;
 import io.raftlessons.runtime.StreamHeader.Lane;
 import io.raftlessons.wire.Configuration;
 import io.raftlessons.wire.Envelope;
+import io.raftlessons.wire.Server;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -219,7 +220,12 @@ public abstract class NetworkTransport implements Transport {
     if (Address.of(address).isPresent() || address.equals(id) || addresses.needsNoAddress(id)) {
       return ownAddressProblem();
     }
-    return Optional.of("the address of " + id + " is " + Address.refusal(address));
+    return Optional.of(
+        "the address of " + id + " is " + Address.refusal(address) + addressAdvice());
+  }
+
+  private String addressAdvice() {
+    return ". Correct it with addVoter or addNonvoter, or call " + name() + ".addPeer";
   }
 
   /** Returns why this server can open no stream: it would advertise a malformed bind host. */
@@ -380,7 +386,27 @@ public abstract class NetworkTransport implements Transport {
 
   @Override
   public SortedMap<String, String> unreachable() {
-    return reasons(PeerLink::failure);
+    SortedMap<String, String> reasons = reasons(PeerLink::failure);
+    // An added address replaces the configured one, whose fault then explains no failure.
+    reasons.replaceAll(
+        (id, why) -> addresses.isAdded(id) ? why : why + configuredAddressProblem(id));
+    for (Server member : members.getServersList()) {
+      if (!member.getId().equals(options.localId())) {
+        ownAddressProblem()
+            .or(() -> missingAddress(member))
+            .ifPresent(why -> reasons.put(member.getId(), member.getAddress() + ": " + why));
+      }
+    }
+    return reasons;
+  }
+
+  /** Returns the fault of a member's address; empty if this transport knows a usable address. */
+  private Optional<String> missingAddress(Server member) {
+    if (addresses.needsNoAddress(member.getId())) {
+      return Optional.empty();
+    }
+    return AddressSyntax.addressProblem(member.getAddress())
+        .map(fault -> "the address is malformed (" + fault + ")" + addressAdvice());
   }
 
   private SortedMap<String, String> reasons(Function<PeerLink, @Nullable String> ofLink) {

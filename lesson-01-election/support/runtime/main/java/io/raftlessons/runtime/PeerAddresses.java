@@ -300,6 +300,11 @@ final class PeerAddresses {
     }
   }
 
+  /** Returns whether the address of a peer was set with {@link #add}. */
+  boolean isAdded(String id) {
+    return peers.containsKey(id);
+  }
+
   /** Returns the number of entries in {@link #learned}. */
   int learnedCount() {
     synchronized (learned) {

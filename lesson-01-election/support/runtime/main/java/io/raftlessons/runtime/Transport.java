@@ -68,8 +68,8 @@ public interface Transport extends AutoCloseable {
    * route. A leader calls this method before it changes the address of a member.
    *
    * @param limit the longest time to wait for an answer
-   * @return a future that never fails. Its result is empty if no process answers in time, if this
-   *     server itself answers, or if the transport cannot find out
+   * @return a future whose result is empty if no process answers in time, if this server itself
+   *     answers, or if the transport cannot find out. If the future fails, so does the change
    */
   default CompletableFuture<Optional<PeerIdentity>> identify(
       String id, String address, Duration limit) {
@@ -77,8 +77,9 @@ public interface Transport extends AutoCloseable {
   }
 
   /**
-   * Returns why this transport could never reach a server that a new configuration gives this
-   * address; empty if it may reach the server. Does not connect.
+   * Returns why this transport cannot reach a server that a new configuration gives this address;
+   * empty if it may reach the server. Must not connect or block. The caller logs the result as a
+   * warning.
    */
   default Optional<String> addressProblem(String id, String address) {
     return Optional.empty();
