@@ -62,7 +62,7 @@ public final class ClusterTls {
    * @throws ConfigException if the other nodes would refuse this certificate, or a file is wrong
    */
   public static ClusterTls read(String cluster, String node, TlsFiles files) {
-    X509Certificate[] chain = PemFiles.certificates(files.certificate());
+    X509Certificate[] chain = PemFiles.chain(files.certificate());
     KeyManager own = keyManager(chain, PemFiles.key(files.key(), chain[0]));
     ClusterTrust trust = new ClusterTrust(signedBy(files.authorities()), cluster);
     requireOwn(chain, node + "." + cluster, files.certificate());

@@ -18,10 +18,12 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.security.auth.x500.X500Principal;
 
 /**
  * Reads and writes certificates and private keys in the PEM format. No message quotes anything from
@@ -54,6 +56,40 @@ final class PemFiles {
       throw new ConfigException(file + " contains no certificate");
     }
     return found.toArray(X509Certificate[]::new);
+  }
+
+  /**
+   * Reads a certificate and the certificates of its issuers.
+   *
+   * @throws ConfigException if a certificate occurs twice, or is not followed by its issuer. The
+   *     JDK's key store refuses such a chain without naming the certificate
+   */
+  static X509Certificate[] chain(Path file) {
+    X509Certificate[] chain = certificates(file);
+    for (int i = 1; i < chain.length; i++) {
+      int first = Arrays.asList(chain).indexOf(chain[i]);
+      if (first < i) {
+        throw brokenChain(file, describe(chain, i) + " repeats " + describe(chain, first));
+      }
+      X500Principal issuer = chain[i - 1].getIssuerX500Principal();
+      if (!issuer.equals(chain[i].getSubjectX500Principal())) {
+        throw brokenChain(
+            file,
+            "%s is issued by %s, but followed by %s"
+                .formatted(describe(chain, i - 1), issuer, describe(chain, i)));
+      }
+    }
+    return chain;
+  }
+
+  private static String describe(X509Certificate[] chain, int index) {
+    return "certificate " + (index + 1) + " (" + chain[index].getSubjectX500Principal() + ")";
+  }
+
+  private static ConfigException brokenChain(Path file, String fault) {
+    return new ConfigException(
+        "%s is not a certificate chain: %s. Put the node's certificate first, then each issuer once and in order, and remove all others"
+            .formatted(file, fault));
   }
 
   /**

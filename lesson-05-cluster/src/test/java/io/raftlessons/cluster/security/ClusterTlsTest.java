@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.security;
 
+import static java.nio.file.StandardOpenOption.APPEND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -63,6 +64,34 @@ class ClusterTlsTest {
     assertRefused(certificate + " is not a PEM file with certificates");
     Files.writeString(certificate, "");
     assertRefused(certificate + " contains no certificate");
+  }
+
+  @Test
+  void certificateMayBeFollowedByItsAuthority() throws IOException {
+    Files.writeString(certificate, Files.readString(authority.file()), APPEND);
+    assertThatCode(() -> read("test", "node-1")).doesNotThrowAnyException();
+  }
+
+  @Test
+  void unrelatedAuthorityInTheCertificateFileIsNamed() throws IOException {
+    Path unrelated = new TestAuthority(temporary, "unrelated").file();
+    Files.writeString(certificate, Files.readString(unrelated), APPEND);
+    assertRefused(certificate + " is not a certificate chain");
+    assertRefused("certificate 2 (CN=unrelated");
+  }
+
+  @Test
+  void repeatedAuthorityInTheCertificateFileIsNamed() throws IOException {
+    Files.writeString(certificate, Files.readString(authority.file()).repeat(2), APPEND);
+    assertRefused(certificate + " is not a certificate chain: certificate 3 (CN=test");
+    assertRefused("repeats certificate 2");
+  }
+
+  @Test
+  void authorityBeforeTheCertificateIsRefusedWithTheRightOrder() throws IOException {
+    String issuer = Files.readString(new TestAuthority(temporary, "root").file());
+    Files.writeString(certificate, issuer + PemFiles.text(identity.certificate()));
+    assertRefused("Put the node's certificate first");
   }
 
   @Test
