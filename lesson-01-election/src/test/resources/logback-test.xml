@@ -17,5 +17,7 @@
   <!-- what Jetty says of every spoilt request -->
   <logger name="org.eclipse.jetty.util.HostPort" level="ERROR"/>
   <logger name="org.eclipse.jetty.http.HttpParser" level="ERROR"/>
+  <!-- The SDK logs a malformed HTTP_PROXY or HTTPS_PROXY with its password. -->
+  <logger name="software.amazon.awssdk.utils.internal.proxy.ProxyEnvironmentVariableConfigProvider" level="OFF"/>
   <root level="WARN"><appender-ref ref="STDOUT"/></root>
 </configuration>

@@ -10,5 +10,7 @@
   <logger name="org.gaul" level="WARN"/>
   <logger name="software.amazon.awssdk" level="WARN"/>
   <logger name="io.micrometer" level="WARN"/>
+  <!-- The SDK logs a malformed HTTP_PROXY or HTTPS_PROXY with its password. -->
+  <logger name="software.amazon.awssdk.utils.internal.proxy.ProxyEnvironmentVariableConfigProvider" level="OFF"/>
   <root level="INFO"><appender-ref ref="console"/></root>
 </configuration>

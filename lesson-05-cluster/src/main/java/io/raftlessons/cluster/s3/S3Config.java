@@ -83,6 +83,9 @@ record S3Config(
 
   /** Returns a new client, which the caller closes. */
   S3Client connect() {
+    if (!isOnThisMachine(endpoint)) {
+      ProxyVariable.warnIfMalformed();
+    }
     ClientOverrideConfiguration.Builder override =
         ClientOverrideConfiguration.builder()
             .addExecutionInterceptor(new PortReserver(nodePorts))
@@ -135,7 +138,7 @@ record S3Config(
     boolean mayBeUsed = !isOnThisMachine(endpoint);
     return ProxyConfiguration.builder()
         .useSystemPropertyValues(mayBeUsed)
-        .useEnvironmentVariableValues(mayBeUsed)
+        .useEnvironmentVariableValues(mayBeUsed && !ProxyVariable.isMalformed())
         .build();
   }
 
