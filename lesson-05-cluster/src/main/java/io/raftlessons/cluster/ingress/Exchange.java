@@ -143,16 +143,24 @@ final class Exchange {
   }
 
   /**
+   * Throws an {@link HttpError} if the request declares more than {@link BodyReader#MAX_BYTES}. The
+   * reader applies that limit only to a body without a declared length.
+   */
+  void requireSmallBody() {
+    if (request.getLength() > BodyReader.MAX_BYTES) {
+      throw BodyReader.tooLarge(BodyReader.MAX_BYTES);
+    }
+  }
+
+  /**
    * Returns the body, which must be JSON. This object forgets the body, because the call may take
    * long.
    *
    * @throws HttpError if the headers say that it is something else, or if it could not be read
    */
   byte[] takeJson() {
+    requireSmallBody();
     byte[] bytes = body();
-    if (bytes.length > BodyReader.MAX_BYTES) {
-      throw BodyReader.tooLarge(BodyReader.MAX_BYTES);
-    }
     checkType(isFromPage());
     if (bytes.length > 0 && header("content-encoding") != null) {
       throw new HttpError(415, HttpError.INGRESS, "content-encoding is not supported");

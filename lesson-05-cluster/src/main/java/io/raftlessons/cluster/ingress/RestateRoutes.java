@@ -184,10 +184,8 @@ final class RestateRoutes {
     AwakeableId awakeable =
         AwakeableId.parse(text)
             .orElseThrow(() -> HttpError.badRequest(text + " is not the id of an awakeable"));
+    exchange.requireSmallBody(); // A signal must fit into one command.
     ByteString body = exchange.takeRaw();
-    if (body.size() > BodyReader.MAX_BYTES) {
-      throw BodyReader.tooLarge(BodyReader.MAX_BYTES); // A signal must fit into one command.
-    }
     Signal.Builder signal = Signal.newBuilder().setIdx(awakeable.signal());
     if (how.equals("resolve")) {
       signal.setValue(Value.newBuilder().setContent(body));

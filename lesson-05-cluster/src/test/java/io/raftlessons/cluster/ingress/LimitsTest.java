@@ -43,6 +43,14 @@ class LimitsTest {
   }
 
   @Test
+  void bodyAboveTheLimitOfAllServicesIsRefusedWithTheLimitOfBuiltInOnes() throws IOException {
+    try (IngressFixture http = new IngressFixture()) {
+      assertThat(http.raw(POST + "Content-Length: 100000000\r\n\r\n1"))
+          .contains("larger than " + MAX + " bytes");
+    }
+  }
+
+  @Test
   void tooLargeDeclaredLengthIsRefusedBeforeTheBodyArrives() throws IOException {
     try (IngressFixture http = new IngressFixture()) {
       assertError(http.raw(POST + "Content-Length: 999999999999\r\n\r\n1"), 413, "ingress");
