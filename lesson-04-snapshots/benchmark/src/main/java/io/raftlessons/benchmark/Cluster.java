@@ -25,8 +25,18 @@ final class Cluster {
     this.replicas = replicas;
   }
 
+  /**
+   * Waits until one replica has stayed the leader for some seconds, and returns it. Cold JVMs can
+   * miss heartbeats and lose their first leader, whose commands would then fail.
+   */
+  ReplicaProcess awaitStableLeader() throws IOException, InterruptedException {
+    LeaderWatch watch = new LeaderWatch();
+    await("there is no stable leader", all -> watch.isStable(all, System.nanoTime()));
+    return awaitLeader();
+  }
+
   /** Waits until exactly one replica is the leader, and returns it. */
-  ReplicaProcess awaitLeader() throws IOException, InterruptedException {
+  private ReplicaProcess awaitLeader() throws IOException, InterruptedException {
     List<ReplicaStatus> statuses =
         await(
             "there is no single leader",

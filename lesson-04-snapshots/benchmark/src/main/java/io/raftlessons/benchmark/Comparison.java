@@ -67,7 +67,7 @@ final class Comparison {
       stage = "start";
       workspace.clear();
       Cluster cluster = new Cluster(new ReplicaLauncher(options, workspace).start(engine, round));
-      System.err.println("  the leader is " + cluster.awaitLeader().name());
+      System.err.println("  the leader is " + cluster.awaitStableLeader().name());
       for (Step step : Step.beforeWarmUp(options)) {
         table.add(engine, round, step.column(), measure(cluster, step));
       }

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  */
 record Schedule(int starts, double fixedSeconds, double warmUpSeconds) {
   /** Estimate of the time in which a cluster starts, catches up and stops, in seconds. */
-  private static final double OVERHEAD_SECONDS = 5;
+  private static final double OVERHEAD_SECONDS = 5 + LeaderWatch.STABLE_SECONDS;
 
   /** Number of later starts from which a warm-up may borrow time. */
   private static final int LENDERS = 3;
