@@ -50,13 +50,13 @@ jobs:
   # must also run after a failure.
   all:
     if: always() && vars.RUN_CHECKS == 'true'
-    needs: stages
+    needs: [stages, compose, lab]
     runs-on: ubuntu-latest
     timeout-minutes: 5
     steps:
-      - run: test "$RESULT" = success
+      - run: test "$RESULTS" = "success success success"
         env:
-          RESULT: ${{ needs.stages.result }}
+          RESULTS: ${{ join(needs.*.result, ' ') }}
 
   compose:
     if: vars.RUN_CHECKS == 'true'
