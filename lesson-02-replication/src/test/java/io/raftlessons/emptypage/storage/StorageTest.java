@@ -42,7 +42,6 @@ import org.mapdb.StoreTx;
 
 /** The tests of chapter 7. {@code ./lab storage} runs them on your class. */
 @Tag("slow")
-@Tag("release")
 @TestMethodOrder(OrderAnnotation.class)
 class StorageTest {
   private static final String FILE = "raft.db";

@@ -22,7 +22,6 @@ import tools.jackson.databind.JsonNode;
 
 /** Adds and removes nodes of a running cluster, and replaces nodes whose data is lost. */
 @Tag("slow")
-@Tag("release")
 class MembershipChangesTest {
   @TempDir Path temporary;
 

@@ -109,7 +109,6 @@ class ClusterSearchTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   @Tag("slow")
-  @Tag("release")
   void onlyOneOfThreeNodesCreatesTheCluster(boolean lastIsAhead, @TempDir Path data)
       throws Exception {
     Commands ports = new Commands(data);

@@ -106,7 +106,6 @@ class FinaleTest {
   }
 
   @Test
-  @Tag("release")
   void writesSurviveChaosAndTheLossOfAllDirectories() throws Exception {
     assertThat(
             run(5, "put color blue", "bench 8", "chaos 1", "append color ish", "wipe", "get color"))
