@@ -14,6 +14,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,17 +23,21 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Checks the folded answers under "Break it" in the chapters of "your own Raft". A comment in each
- * answer names the wrong variant that makes the experiment's change. The answer must quote the rule
- * that this variant breaks, and everything else that it quotes must be in the variant's story. The
- * quotes after "So what?" must be in the story of the harm. An answer has no such part if its story
- * already ends in the harm.
+ * answer names the wrong variant that makes the experiment's change. The comment's {@code rule} is
+ * the start of the rule that this variant breaks, and its {@code harm} must be in the story of the
+ * harm. A comment has no {@code harm} if the variant's story already ends in the harm.
  */
 @Tag("slow")
 @Tag("release")
 class ExperimentsTest {
-  private static final Pattern ANSWER = Pattern.compile("<!-- variant (\\w+) -->(.*?)</details>");
-  private static final Pattern RULE = Pattern.compile("The broken rule is \"([^\"]+)\"");
-  private static final Pattern QUOTE = Pattern.compile("\"([^\"]+)\"");
+  private static final Pattern COMMENT =
+      Pattern.compile("<!-- variant (\\w+) rule=\"([^\"]+)\"(?: harm=\"([^\"]+)\")? -->");
+
+  private record Answer(String rule, Optional<String> harm) {
+    static Answer of(MatchResult comment) {
+      return new Answer(comment.group(2), Optional.ofNullable(comment.group(3)));
+    }
+  }
 
   @ParameterizedTest
   @CsvSource({
@@ -44,17 +50,14 @@ class ExperimentsTest {
     "5, cluster, 14-archive",
     "5, cluster, 12-store"
   })
-  void eachExperimentGivesTheStoryThatItsAnswerQuotes(int step, String subject, String name)
+  void eachExperimentBreaksItsRuleAndDoesItsHarm(int step, String subject, String name)
       throws IOException {
     String chapter =
         String.format(Locale.ROOT, "../lesson-0%d-%s/chapters/%s.md", step, subject, name);
     String page = TextFile.readString(Path.of(chapter)).replaceAll("\\s+", " ");
     String section = page.substring(page.indexOf("## Break it"));
-    Map<String, String> answers =
-        ANSWER
-            .matcher(section)
-            .results()
-            .collect(toMap(answer -> answer.group(1), answer -> answer.group(2)));
+    Map<String, Answer> answers =
+        COMMENT.matcher(section).results().collect(toMap(comment -> comment.group(1), Answer::of));
     List<Mark> marks =
         Walkthrough.read().step(step).marks().stream()
             .filter(mark -> answers.containsKey(mark.id()))
@@ -68,29 +71,18 @@ class ExperimentsTest {
     for (Mark mark : marks) {
       String variant = mark.id();
       Story story = experiments.story(mark);
-      String[] parts = answers.get(variant).split("So what\\?", -1);
-      assertThat(parts)
-          .as("the mistake and the harm of %s", variant)
-          .hasSize(experiments.storyEndsInHarm(mark) ? 1 : 2);
-      String answer = parts[0];
-      assertThat(found(RULE, answer))
-          .as("the rule of %s", variant)
-          .singleElement()
-          .satisfies(rule -> assertThat(story.rule().sentence()).startsWith(rule));
-      assertThat(String.join("\n", story.lines()))
-          .as("the story of %s", variant)
-          .contains(found(QUOTE, answer));
+      Answer answer = answers.get(variant);
+      assertThat(story.rule().sentence()).as("the rule of %s", variant).startsWith(answer.rule());
+      assertThat(answer.harm().isEmpty())
+          .as("whether the comment of %s omits the harm", variant)
+          .isEqualTo(experiments.storyEndsInHarm(mark));
       if (experiments.storyEndsInHarm(mark)) {
         continue;
       }
       HarmStory harm = experiments.harm(mark).orElseThrow();
       assertThat(String.join("\n", harm.lines()))
           .as("the harm of %s", variant)
-          .contains(found(QUOTE, parts[1]));
+          .contains(answer.harm().orElseThrow());
     }
-  }
-
-  private static List<String> found(Pattern pattern, String text) {
-    return pattern.matcher(text).results().map(match -> match.group(1)).toList();
   }
 }
