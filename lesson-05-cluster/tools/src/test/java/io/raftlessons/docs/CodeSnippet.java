@@ -34,24 +34,30 @@ final class CodeSnippet {
     String name = directive.word(0, "FILE");
     String file = name.replaceAll("#.*", "");
     Path path = find(root, file);
-    List<String> lines = new ArrayList<>(lines(path, name));
+    List<String> lines = lines(path, name);
     checkNoSolution(path, lines);
-    cut(lines, directive);
-    String text = String.join("\n", lines).stripIndent();
-    lines = new ArrayList<>(text.lines().toList());
-    mark(lines, directive.values().getOrDefault("mark", ""));
-    int max = directive.number("max", MAX_LINES);
-    if (lines.size() > max) {
-      throw new DocsException(
-          name + " is " + lines.size() + " lines long: shorten it with from and to, or set max");
-    }
     String shown = root.relativize(path).toString().replace('\\', '/');
     List<String> block = new ArrayList<>();
     block.add("```" + language(file));
     block.add((file.endsWith(".java") || file.endsWith(".proto") ? "// " : "# ") + shorten(shown));
-    block.addAll(lines);
+    block.addAll(excerpt(name, lines, directive, MAX_LINES));
     block.add("```");
     return block;
+  }
+
+  /** Returns the lines that the options of a directive select, with their marks. */
+  static List<String> excerpt(String name, List<String> all, Directive directive, int defaultMax) {
+    List<String> lines = new ArrayList<>(all);
+    cut(lines, directive);
+    String text = String.join("\n", lines).stripIndent();
+    lines = new ArrayList<>(text.lines().toList());
+    mark(lines, directive.values().getOrDefault("mark", ""));
+    int max = directive.number("max", defaultMax);
+    if (lines.size() > max) {
+      throw new DocsException(
+          name + " is " + lines.size() + " lines long: shorten it with from and to, or set max");
+    }
+    return lines;
   }
 
   /** Finds a file by its path from the root or from a lesson's {@code io/raftlessons}. */

@@ -10,11 +10,11 @@ import java.util.regex.Pattern;
  * A line {@code <!-- kind word word key="value" -->} in a page. The block below this line is
  * generated.
  *
- * @param kind {@code code}, {@code diff}, {@code run} or {@code table}
+ * @param kind {@code code}, {@code diff}, {@code run}, {@code step} or {@code table}
  */
 record Directive(String kind, List<String> words, Map<String, String> values) {
   private static final Pattern LINE =
-      Pattern.compile("\\s*<!-- (code|diff|run|table) (\\S(?:.*\\S)?) -->\\s*");
+      Pattern.compile("\\s*<!-- (code|diff|run|step|table) (\\S(?:.*\\S)?) -->\\s*");
 
   private static final Pattern VALUE = Pattern.compile("\\s*\\b(\\w+)=\"([^\"]*)\"");
 

@@ -67,6 +67,7 @@ final class GeneratedPage implements AutoCloseable {
       case "code" -> code.generate(directive);
       case "diff" -> diff.generate(directive);
       case "run" -> transcript.generate(directive);
+      case "step" -> StepListing.generate(directive);
       default -> tables.generate(directive, page.path());
     };
   }

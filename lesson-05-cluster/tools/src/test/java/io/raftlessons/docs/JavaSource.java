@@ -10,6 +10,7 @@ import com.sun.source.util.SourcePositions;
 import com.sun.source.util.TreeScanner;
 import com.sun.source.util.Trees;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,6 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import javax.tools.JavaCompiler;
+import javax.tools.JavaFileObject;
+import javax.tools.SimpleJavaFileObject;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +40,9 @@ final class JavaSource {
   private final List<String> lines;
   private final Map<String, List<Lines>> members = new TreeMap<>();
 
+  /** The name of the top-level type; empty until the file is parsed. */
+  private String typeName = "";
+
   private JavaSource(List<String> lines) {
     this.lines = lines;
   }
@@ -45,23 +51,32 @@ final class JavaSource {
   static JavaSource of(Path file) throws IOException {
     JavaSource known = READ.get(file);
     if (known == null) {
-      known = parse(file);
+      known = ofText(Files.readString(file));
       READ.put(file, known);
     }
     return known;
   }
 
-  private static JavaSource parse(Path file) throws IOException {
-    JavaSource source = new JavaSource(Files.readAllLines(file));
+  static JavaSource ofText(String text) throws IOException {
+    JavaSource source = new JavaSource(text.lines().toList());
+    JavaFileObject file =
+        new SimpleJavaFileObject(URI.create("string:///Source.java"), JavaFileObject.Kind.SOURCE) {
+          @Override
+          public CharSequence getCharContent(boolean ignoreEncodingErrors) {
+            return text;
+          }
+        };
     JavacTask task =
-        (JavacTask)
-            COMPILER.getTask(
-                null, FILES, null, List.of("-proc:none"), null, FILES.getJavaFileObjects(file));
+        (JavacTask) COMPILER.getTask(null, FILES, null, List.of("-proc:none"), null, List.of(file));
     SourcePositions positions = Trees.instance(task).getSourcePositions();
     for (CompilationUnitTree unit : task.parse()) {
       unit.accept(source.new Members(unit, positions), "");
     }
     return source;
+  }
+
+  String typeName() {
+    return typeName;
   }
 
   List<String> lines() {
@@ -84,6 +99,19 @@ final class JavaSource {
     return found.get(0);
   }
 
+  /**
+   * Returns the unindented text of each member with a name, in the order of the file.
+   *
+   * @param name a member of the top-level type, or {@code Type.name}
+   */
+  List<String> textsOf(String name) {
+    String qualified = name.contains(".") ? name : typeName + "." + name;
+    return members.getOrDefault(qualified, List.of()).stream()
+        .map(member -> lines.subList(member.first() - 1, member.last()))
+        .map(text -> String.join("\n", text).stripIndent())
+        .toList();
+  }
+
   boolean has(String name) {
     return members.containsKey(name);
   }
@@ -100,6 +128,9 @@ final class JavaSource {
     @Override
     public @Nullable Void visitClass(ClassTree type, String outer) {
       String name = type.getSimpleName().toString();
+      if (outer.isEmpty()) {
+        typeName = name;
+      }
       add(outer, name, type);
       // Skip members of anonymous classes, because a page cannot name them.
       return name.isEmpty() ? null : super.visitClass(type, name);
