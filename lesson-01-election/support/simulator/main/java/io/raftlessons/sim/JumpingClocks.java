@@ -2,7 +2,9 @@ package io.raftlessons.sim;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 
@@ -17,10 +19,21 @@ public final class JumpingClocks {
   private static final List<Long> ERRORS =
       List.of(5 * MINUTE_MILLIS, 90 * MINUTE_MILLIS, 730 * 24 * 60 * MINUTE_MILLIS);
 
+  /**
+   * How long a corrected clock still counts as wrong, in nanoseconds. A leader collects readings
+   * for ten election timeouts, and pauses and late messages add to their age. Clocks that are wrong
+   * in turn within this time would look like a majority of wrong clocks.
+   */
+  private static final long OLDEST_READING = 3_000 * MILLI;
+
   private final SimWorld world;
   private final SimRandom random;
   private final List<Long> errors;
   private final Set<String> wrong = new TreeSet<>();
+
+  /** When each clock was last corrected, in virtual time. */
+  private final Map<String, Long> correctedAt = new TreeMap<>();
+
   private boolean active = true;
 
   public JumpingClocks(SimWorld world, long seed) {
@@ -64,7 +77,7 @@ public final class JumpingClocks {
   /** Lets a server that is down return with a wrong clock, unless too many clocks are wrong. */
   public void jumpWhileDown(String id) {
     long error = nextError();
-    if (active && maySkewAnotherClock()) {
+    if (active && maySkewClockOf(id)) {
       skewClock(id, error);
     }
   }
@@ -73,8 +86,15 @@ public final class JumpingClocks {
     return errors.get(random.nextInt(errors.size())) * (random.chance(0.7) ? 1 : -1);
   }
 
-  private boolean maySkewAnotherClock() {
-    return wrong.size() < world.ids().size() / 2;
+  private boolean maySkewClockOf(String id) {
+    long others =
+        world.ids().stream().filter(other -> !other.equals(id) && maySeemWrong(other)).count();
+    return others < world.ids().size() / 2;
+  }
+
+  private boolean maySeemWrong(String id) {
+    Long corrected = correctedAt.get(id);
+    return wrong.contains(id) || (corrected != null && world.now() - corrected < OLDEST_READING);
   }
 
   private void skewClock(String id, long error) {
@@ -89,12 +109,13 @@ public final class JumpingClocks {
     boolean toWrong = random.chance(0.7);
     String id = world.ids().get(random.nextInt(world.ids().size()));
     long error = nextError();
-    if (toWrong && maySkewAnotherClock()) {
+    if (toWrong && maySkewClockOf(id)) {
       skewClock(id, error);
     } else if (!wrong.isEmpty()) {
       String mended = new ArrayList<>(wrong).get(random.nextInt(wrong.size()));
       world.wallClockError(mended, 0);
       wrong.remove(mended);
+      correctedAt.put(mended, world.now());
     }
   }
 }
