@@ -69,6 +69,11 @@ public interface Part extends RoleListener {
     return false;
   }
 
+  /** Returns whether the proposals of clients must wait for this leader's next commit. */
+  default boolean delaysProposals(Step step) {
+    return false;
+  }
+
   /** Called on a leader whose disk hangs, just before it steps down. */
   default void beforeResigning(Step step) {}
 

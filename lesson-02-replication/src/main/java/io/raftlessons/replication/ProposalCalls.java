@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -23,7 +24,8 @@ import java.util.function.Supplier;
  * raft loop; futures complete on the callbacks executor.
  *
  * <p>Every call waits while the leader does not know log time, which takes one round trip if the
- * clocks agree. Log time never goes back, so an entry must not get its time from one clock.
+ * clocks agree. Log time never goes back, so an entry must not get its time from one clock. A part
+ * of a later lesson can delay all calls too.
  */
 final class ProposalCalls {
   private static final int MAX_WAITING = 20_000;
@@ -35,6 +37,7 @@ final class ProposalCalls {
   private final EventLoop raft;
   private final Executor callbacks;
   private final Replication replication;
+  private final Predicate<Step> mustWait;
   private final Supplier<RaftException> stopped;
   private final BooleanSupplier onOwnLoop;
 
@@ -46,13 +49,14 @@ final class ProposalCalls {
 
   private long waitingBytes;
 
-  /** Whether the call that was tried last has to wait for log time, and not for room. */
-  private boolean awaitsClocks;
+  /** Whether the call that was tried last has to wait until the leader is ready, not for room. */
+  private boolean awaitsLeader;
 
   /** The callers whose entries are in the log and not yet applied, by increasing index. */
   private final ArrayDeque<Caller> callers = new ArrayDeque<>();
 
   /**
+   * @param mustWait whether this server is a leader that is not ready for any call yet
    * @param stopped creates the exception for callers when the server has stopped
    * @param onOwnLoop see {@link ServerFuture}
    */
@@ -60,11 +64,13 @@ final class ProposalCalls {
       EventLoop raft,
       Executor callbacks,
       Replication replication,
+      Predicate<Step> mustWait,
       Supplier<RaftException> stopped,
       BooleanSupplier onOwnLoop) {
     this.raft = raft;
     this.callbacks = callbacks;
     this.replication = replication;
+    this.mustWait = mustWait;
     this.stopped = stopped;
     this.onOwnLoop = onOwnLoop;
   }
@@ -114,7 +120,7 @@ final class ProposalCalls {
     }
 
     void make(Step step) {
-      if (anyWaiting() && deadline.isEmpty() && !awaitsClocks) {
+      if (anyWaiting() && deadline.isEmpty() && !awaitsLeader) {
         future.fail(new RaftException.Busy("other proposals are already waiting"));
       } else if (anyWaiting() || !isDone(step)) {
         waitForRoom(this, deadline.orElse(Long.MAX_VALUE));
@@ -131,8 +137,8 @@ final class ProposalCalls {
         timeOut();
         return true;
       }
-      awaitsClocks = replication.awaitsClocks(step);
-      if (awaitsClocks) {
+      awaitsLeader = mustWait.test(step);
+      if (awaitsLeader) {
         return false;
       }
       Proposal answer = replication.propose(step, type, data, extensions);
@@ -140,8 +146,8 @@ final class ProposalCalls {
         waitUntilApplied(accepted.index(), accepted.term(), future);
       } else if (answer instanceof Proposal.Refused refused) {
         // Students' solutions for version 0.2 report the wait for log time only by a refusal.
-        awaitsClocks = refused.why().equals(Admission.NO_LOG_TIME);
-        if (awaitsClocks || (refused.reason() == Proposal.Reason.BUSY && deadline.isPresent())) {
+        awaitsLeader = refused.why().equals(Admission.NO_LOG_TIME);
+        if (awaitsLeader || (refused.reason() == Proposal.Reason.BUSY && deadline.isPresent())) {
           return false;
         }
         future.fail(RaftException.of(refused));

@@ -148,7 +148,12 @@ public final class Replica extends AbstractReplicationNode {
             driver::failSoon);
     proposals =
         new ProposalCalls(
-            raft, host.callbacks(), replication, this::stoppedException, this::onOwnLoop);
+            raft,
+            host.callbacks(),
+            replication,
+            this::delaysProposals,
+            this::stoppedException,
+            this::onOwnLoop);
     calls =
         new ClientCalls(
             raft,
@@ -174,6 +179,15 @@ public final class Replica extends AbstractReplicationNode {
     driver.on(LogEffect.LoadLog.class, load -> io.execute(() -> load(logStore, load)));
     driver.on(ReadEffect.ReadReady.class, reads::ready);
     driver.on(ReadEffect.ReadFailed.class, reads::failed);
+  }
+
+  private boolean delaysProposals(Step step) {
+    for (Part part : setup.further()) {
+      if (part.delaysProposals(step)) {
+        return true;
+      }
+    }
+    return replication.awaitsClocks(step);
   }
 
   private void learnedLogTime() {

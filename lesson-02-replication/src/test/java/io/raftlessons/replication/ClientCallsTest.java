@@ -61,7 +61,12 @@ class ClientCallsTest {
     EventLoop raft = new RaftLoop();
     proposals =
         new ProposalCalls(
-            raft, host.callbacks(), server.replication, ClientCallsTest::stopped, () -> false);
+            raft,
+            host.callbacks(),
+            server.replication,
+            server.replication::awaitsClocks,
+            ClientCallsTest::stopped,
+            () -> false);
     calls =
         new ClientCalls(
             raft,

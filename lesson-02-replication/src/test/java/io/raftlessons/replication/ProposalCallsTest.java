@@ -18,6 +18,7 @@ class ProposalCallsTest {
           new ManualLoop(),
           callbacks::execute,
           ReplicationFixture.group(1).start().replication,
+          step -> false,
           () -> new RaftException.Shutdown("stopped"),
           () -> false);
 

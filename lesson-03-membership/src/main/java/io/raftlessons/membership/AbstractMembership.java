@@ -50,6 +50,7 @@ public abstract class AbstractMembership implements Membership, PeerListener {
   protected long timeoutNowAt;
 
   private final HardState stored;
+  private final FirstCommit firstCommit;
   private final GroupIdentityCheck groups;
   private final DiskIdentityCheck disks;
   private final MoveCheck moves;
@@ -78,7 +79,9 @@ public abstract class AbstractMembership implements Membership, PeerListener {
     contacts = new FollowerContactMonitor(config);
     moves = new MoveCheck(config, disks, refusals);
     changes = new ConfigurationChanges(log, history, transfer, replication, disks, moves, this);
-    groups = new GroupIdentityCheck(stored, history, replication, this::memberOfOtherGroup);
+    firstCommit = new FirstCommit(log, history, replication);
+    groups =
+        new GroupIdentityCheck(stored, history, firstCommit::isKnown, this::memberOfOtherGroup);
   }
 
   /**
@@ -391,6 +394,13 @@ public abstract class AbstractMembership implements Membership, PeerListener {
   @Override
   public void complete(Envelope.Builder message) {
     message.setReceiverLife(disks.latestLifeOf(message.getTo()));
+    groups.complete(message);
+  }
+
+  /** {@inheritDoc} Other servers take a command as proof of a commit, see {@link FirstCommit}. */
+  @Override
+  public boolean delaysProposals(Step step) {
+    return step.role() == Role.LEADER && !firstCommit.isKnown(step);
   }
 
   @Override

@@ -4,11 +4,13 @@ import io.raftlessons.core.Role;
 import io.raftlessons.core.Step;
 import io.raftlessons.core.TermRule;
 import io.raftlessons.replication.Replication;
+import io.raftlessons.wire.AppendEntriesReply;
 import io.raftlessons.wire.Envelope;
 import io.raftlessons.wire.HardState;
 import io.raftlessons.wire.Server;
 import io.raftlessons.wire.StorageRefused;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,18 +22,39 @@ import org.jspecify.annotations.Nullable;
  * the id, and the other servers take it from the leader's messages. Each server stores the id, so
  * that it knows its group immediately after a restart.
  *
- * <p>The id is final only when the group has committed an entry. Until then a crash can make the
- * next leader choose another id. So the upper half of an id is a checksum of the group's first
- * configuration, which all of these leaders have in common.
+ * <p>The id is final only when the group has committed an entry, see {@link FirstCommit}. Until
+ * then the group is forming, and a crash can make the next leader choose another id. So the upper
+ * half of an id is its origin: a checksum of the first configuration, which these leaders have in
+ * common.
  *
  * <p>A recovery makes a new group out of some servers, because the others seem to be lost. If the
  * others run again, they can be a majority of the former group. Their terms show that they were
  * left out, see {@link Bootstrap#recoveries}. So they are refused even if their version sends no
  * id.
+ *
+ * <p>The first row that fits a message decides. Voters are those of this server's configuration.
+ *
+ * <pre>
+ * row  the message                                is admitted
+ *  1   is from before this server's last recovery from a voter, if this server was itself recovered
+ *  2   has this server's id, or either has no id  always
+ *  3   is from after a later recovery             from a voter that leads, and has kept this server
+ *  4   says that a recovery left this server out  from a voter
+ *  5   is from a second leader of this term       never
+ *  6   arrives while this server's group forms    from a voter, or if the origins are equal
+ *  7   or this server has an id without origin    from a voter, and only from its recorded disk
+ *  8   is any other                               never
+ * </pre>
  */
 final class GroupIdentityCheck {
+  /**
+   * The origin of an id that is chosen after the first commit, at an upgrade from a version without
+   * ids. Several leaders may each choose such an id, and the log does not show which one is final.
+   */
+  private static final long NO_ORIGIN = 0;
+
   private final HardState stored;
-  private final Replication replication;
+  private final Predicate<Step> knowsCommit;
   private final BiConsumer<Step, String> memberOfOtherGroup;
 
   /** The configurations in the log; null if a solution for version 0.2 has created this check. */
@@ -43,18 +66,22 @@ final class GroupIdentityCheck {
   /** The leader of another group that was refused last; "" if there was none. */
   private String refusedLeader = "";
 
+  /** The sender of the latest message, if it was admitted despite another id; otherwise "". */
+  private String senderWithOtherId = "";
+
   /**
+   * @param knowsCommit whether this server knows that its group has committed an entry
    * @param memberOfOtherGroup is called on a leader with the id of a member that belongs to another
    *     group
    */
   GroupIdentityCheck(
       HardState stored,
       @Nullable ConfigurationHistory history,
-      Replication replication,
+      Predicate<Step> knowsCommit,
       BiConsumer<Step, String> memberOfOtherGroup) {
     this.stored = stored;
     this.history = history;
-    this.replication = replication;
+    this.knowsCommit = knowsCommit;
     this.memberOfOtherGroup = memberOfOtherGroup;
     group = stored.getGroup();
   }
@@ -66,9 +93,10 @@ final class GroupIdentityCheck {
    * @deprecated Use the constructor with a {@link ConfigurationHistory}.
    */
   @Deprecated(since = "0.13")
+  @SuppressWarnings("UnusedVariable") // the solutions pass all three arguments
   GroupIdentityCheck(
       HardState stored, Replication replication, BiConsumer<Step, String> memberOfOtherGroup) {
-    this(stored, null, replication, memberOfOtherGroup);
+    this(stored, null, step -> false, memberOfOtherGroup);
   }
 
   /**
@@ -78,8 +106,8 @@ final class GroupIdentityCheck {
   void becameLeader(Step step) {
     if (group == 0) {
       long origin =
-          history == null
-              ? 0
+          history == null || knowsCommit.test(step)
+              ? NO_ORIGIN
               : Configurations.checksum(Configurations.withoutHistory(history.latest()));
       long unique = stored.getStorage() + stored.getLife() + step.currentTerm();
       long lowerHalf = (unique ^ (unique >>> Integer.SIZE)) & 0xFFFF_FFFFL;
@@ -99,6 +127,7 @@ final class GroupIdentityCheck {
 
   private void use(Step step, long id) {
     group = id;
+    senderWithOtherId = "";
     step.joinedGroup(id);
   }
 
@@ -108,58 +137,109 @@ final class GroupIdentityCheck {
    * @param sender the sender's data in the newest configuration; null if it is no member
    */
   boolean admits(Step step, Envelope message, @Nullable Server sender) {
-    boolean fromVoter = DiskIdentityCheck.isFromVoter(message, sender);
     long later = Bootstrap.recoveries(message.getTerm()) - Bootstrap.recoveries(step.currentTerm());
     boolean otherId = group != 0 && message.getGroup() != 0 && message.getGroup() != group;
-    // The recovered group may contain this server although nobody has recovered it. If the server
-    // had been left out and added again, the leader would send the index of its addition.
-    boolean kept =
-        fromVoter
-            && message.hasAppendEntries()
-            && message.getAppendEntries().getReceiverJoined() == 0;
-    // The servers of a new group may have different ids until they hear the same leader.
-    if (later == 0 && (fromVoter || isOfSameNewGroup(message))) {
-      return true;
-    }
-    if (later >= 0 && (!otherId || kept)) {
-      return true;
-    }
+    boolean fromVoter = DiskIdentityCheck.isFromVoter(message, sender);
+    senderWithOtherId = "";
     if (later < 0 && fromVoter) {
-      // A server that was recovered repeatedly can be in a later term than the other voters. A
-      // server that was not recovered may only know a configuration from before the recovery.
+      // Row 1: a server that was recovered repeatedly can be in a later term than the other voters.
+      // A server that was not recovered may only know a configuration from before the recovery.
       return stored.getRecoveredTerm() != 0;
     }
+    if (later >= 0 && !otherId) {
+      return true; // row 2
+    }
+    if (later > 0 && fromVoter && keepsThisServer(message)) {
+      return true; // row 3
+    }
+    if (later == 0 && admitsOtherId(step, message, sender)) {
+      senderWithOtherId = message.getFrom();
+      return true;
+    }
+    refuse(step, message, sender, later < 0);
+    return false;
+  }
+
+  /**
+   * Returns whether the leader of a recovered group counts this server among its first members,
+   * although nobody has recovered this server. If the server had been left out and added again, the
+   * leader would send the index of its addition.
+   */
+  private static boolean keepsThisServer(Envelope message) {
+    return message.hasAppendEntries() && message.getAppendEntries().getReceiverJoined() == 0;
+  }
+
+  /** Decides about a message with another id, if no recovery lies between the two terms. */
+  private boolean admitsOtherId(Step step, Envelope message, @Nullable Server sender) {
+    boolean fromVoter = DiskIdentityCheck.isFromVoter(message, sender);
+    if (message.getStorageRefused().getLeftOut()) {
+      return fromVoter; // row 4: the recovered server answers in the term of this server
+    }
+    if (isFromSecondLeader(step, message)) {
+      return false; // row 5: one group has one leader in a term, and that leader has one id
+    }
+    if (!knowsCommit.test(step)) {
+      // Row 6: this server may not know the sender, because its log is empty or the sender is new.
+      boolean sameOrigin = history != null && origin(message.getGroup()) == origin(group);
+      return fromVoter || sameOrigin;
+    }
+    if (origin(group) == NO_ORIGIN || origin(message.getGroup()) == NO_ORIGIN) {
+      return fromVoter && sender != null && sender.getStorage() == message.getStorage(); // row 7
+    }
+    // A recorded disk proves nothing: a leader also records a server that has only refused its
+    // vote.
+    return false; // row 8
+  }
+
+  private static boolean isFromSecondLeader(Step step, Envelope message) {
+    return TermRule.fromLeader(message.getBodyCase())
+        && message.getTerm() == step.currentTerm()
+        && !step.leader().isEmpty()
+        && !step.leader().equals(message.getFrom());
+  }
+
+  private static long origin(long id) {
+    return id >>> Integer.SIZE;
+  }
+
+  /**
+   * Removes this server's id from its answer to an admitted request with another id. The id of the
+   * requester may be final. Then it would drop the answer, although it may need the vote or the
+   * term.
+   */
+  void complete(Envelope.Builder message) {
+    boolean isAnswer =
+        message.hasPreVoteReply()
+            || message.hasRequestVoteReply()
+            || message.hasAppendEntriesReply();
+    if (isAnswer && message.getTo().equals(senderWithOtherId)) {
+      message.clearGroup();
+    }
+  }
+
+  private void refuse(
+      Step step, Envelope message, @Nullable Server sender, boolean isFromBeforeRecovery) {
     // Only an answer proves that the message comes from the member's address. A lost server with
     // the same id may still run elsewhere.
     if (step.role() == Role.LEADER && sender != null && message.hasAppendEntriesReply()) {
       memberOfOtherGroup.accept(step, sender.getId());
     }
-    if (later < 0) {
+    if (isFromBeforeRecovery) {
       stopIfExcludedByRecovery(step, message);
     } else if (message.hasAppendEntries()) {
       refuseLeader(step, message);
     }
-    return false;
   }
 
   /**
-   * Returns whether this server knows only the beginning of its group, and the sender's group began
-   * with the same configuration. Such a server may not know the sender as a voter: its log may be
-   * empty, or the sender may have joined later.
+   * Refuses the leader of another group, which learns the reason from the id in the answer. The
+   * answer has a stale term. So even a leader that admits it neither steps down nor counts it.
    */
-  private boolean isOfSameNewGroup(Envelope message) {
-    // A leader records the disks only after a commit. They tell this group from a second one that
-    // was bootstrapped with the same configuration.
-    boolean isNew =
-        history != null
-            && history.latest().getServersList().stream().allMatch(s -> s.getStorage() == 0);
-    boolean sameOrigin = (message.getGroup() >>> Integer.SIZE) == (group >>> Integer.SIZE);
-    return isNew && sameOrigin;
-  }
-
-  /** Refuses the leader of another group. It learns the reason from the id in the answer. */
   private void refuseLeader(Step step, Envelope message) {
-    replication.refuse(step, message);
+    long staleTerm = Math.min(step.currentTerm(), message.getTerm() - 1);
+    AppendEntriesReply refusal = AppendEntriesReply.getDefaultInstance();
+    step.sendNow(
+        message.getFrom(), staleTerm, Envelope.newBuilder().setAppendEntriesReply(refusal));
     if (!message.getFrom().equals(refusedLeader)) {
       refusedLeader = message.getFrom();
       step.emit(new MembershipEffect.OtherGroup(refusedLeader));

@@ -108,6 +108,95 @@ class NewGroupTest {
     assertThat(added.state()).isEqualTo(Role.LEADER);
   }
 
+  /**
+   * Leaves s1 down with an id that no other server has heard. The others commit with another id.
+   */
+  private void formGroupWithoutFirstLeader() throws IOException {
+    startBootstrapped("s1", THREE);
+    group.start("s2");
+    runWithout(Envelope::hasAppendEntries);
+    group.kill("s1");
+    startBootstrapped("s3", THREE);
+    assertAllRunningServersGetAWrite();
+    assertThat(storedId("s1")).isNotZero().isNotEqualTo(storedId("s2"));
+  }
+
+  @Test
+  void voteOfServerWithOutdatedIdCounts() throws IOException {
+    formGroupWithoutFirstLeader();
+    group.kill("s3");
+    group.start("s1");
+    assertAllRunningServersGetAWrite();
+  }
+
+  @Test
+  void serverWithOutdatedIdAndLaterTermRejoins() throws IOException {
+    formGroupWithoutFirstLeader();
+    ManualGroup.Stores stores = group.stores("s1");
+    stores.stable.save(stores.stable.load().toBuilder().setCurrentTerm(100).build());
+    group.start("s1");
+    assertAllRunningServersGetAWrite();
+  }
+
+  @Test
+  void firstLeaderThatGotCommandBeforeItsFirstCommitFollowsSecondLeader() throws IOException {
+    MembershipNode first = startBootstrapped("s1", THREE);
+    group.start("s2");
+    leadWithoutReplicating();
+    first.apply(bytes("early"));
+    runWithout(Envelope::hasAppendEntries);
+    group.kill("s1");
+    startBootstrapped("s3", THREE);
+    assertAllRunningServersGetAWrite();
+    group.start("s1");
+    assertAllRunningServersGetAWrite();
+  }
+
+  @Test
+  void recoveredServerWithOutdatedIdFollowsSecondLeader() throws IOException {
+    for (String id : THREE) {
+      startBootstrapped(id, THREE);
+    }
+    assertAllRunningServersGetAWrite();
+    for (String id : THREE) {
+      group.kill(id);
+      ManualGroup.Stores stores = group.stores(id);
+      MembershipNode.recoverCluster(stores.stable, stores.log, Configurations.ofVoters(THREE));
+    }
+    assertFirstLeaderFollowsSecondAfterRestart();
+  }
+
+  @Test
+  void serversOfVersionWithoutIdsAgreeOnIdAlthoughFirstLeaderCrashes() throws IOException {
+    for (String id : THREE) {
+      startBootstrapped(id, THREE);
+    }
+    assertAllRunningServersGetAWrite();
+    for (String id : THREE) {
+      group.kill(id);
+      ManualGroup.Stores stores = group.stores(id);
+      stores.stable.save(stores.stable.load().toBuilder().clearGroup().build());
+    }
+    assertFirstLeaderFollowsSecondAfterRestart();
+  }
+
+  /** Starts three stopped servers without an id. Nobody hears their first leader, which is s1. */
+  private void assertFirstLeaderFollowsSecondAfterRestart() throws IOException {
+    group.run(1);
+    for (String id : THREE) {
+      group.start(id);
+    }
+    runWithout(
+        message ->
+            message.hasAppendEntries()
+                || (message.hasPreVote() && !message.getFrom().equals("s1")));
+    group.kill("s1");
+    assertAllRunningServersGetAWrite();
+    assertThat(storedId("s1")).isNotZero().isNotEqualTo(storedId("s2"));
+    group.start("s1");
+    assertAllRunningServersGetAWrite();
+  }
+
   @Test
   void serverOfNewGroupRefusesGroupWithAnotherFirstConfiguration() throws IOException {
     startBootstrapped("s1", THREE);
@@ -116,6 +205,7 @@ class NewGroupTest {
     List<Entry> before = log("s2");
     assertThat(before).hasSizeGreaterThan(1);
     group.kill("s1");
+    group.start("s2"); // a restart loses the commit index
     MembershipNode other = startBootstrapped("s4", List.of("s4"));
     group.run(500);
     assertThat(group.outcome(other.addVoter("s2", "s2", 0, Duration.ofSeconds(5))))
