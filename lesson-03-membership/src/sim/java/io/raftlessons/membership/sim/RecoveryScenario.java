@@ -189,7 +189,8 @@ public final class RecoveryScenario implements Scenario {
       List<String> kept = remaining.getServersList().stream().map(Server::getId).toList();
       world.note("the operator recovers " + kept);
       kept.forEach(world::start);
-      await("no recovery", () -> recovered.containsAll(kept));
+      // A crash can undo a recovery until its syncs have ended, which is before the first step.
+      await("no recovery", () -> kept.stream().allMatch(id -> world.core(id) != null));
       for (String id : world.ids()) {
         world.after(random.between(0, 1_000) * MILLI, () -> world.start(id));
       }
