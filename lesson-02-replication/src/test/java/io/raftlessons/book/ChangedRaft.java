@@ -1,6 +1,11 @@
 package io.raftlessons.book;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlessons.emptypage.check.Goal;
 import io.raftlessons.emptypage.check.Implementation;
+import io.raftlessons.emptypage.check.Rule;
+import io.raftlessons.emptypage.check.WalkResult;
 import io.raftlessons.emptypage.lab.Variant;
 import io.raftlessons.emptypage.lab.Variant.Edit;
 import java.io.IOException;
@@ -28,5 +33,19 @@ final class ChangedRaft {
     List<Variant> known = lesson <= 2 ? Variant.all() : Variant.of(Variant.lessonOf(lesson));
     Variant found = known.stream().filter(each -> each.name().equals(name)).findAny().orElseThrow();
     return changed(lesson, found.edits());
+  }
+
+  /**
+   * Checks that the random walks of a stage break no rule of safety. A verdict would not show that,
+   * because it may name a rule of progress and hide the others.
+   */
+  static void assertSafe(Implementation raft, Goal stage) {
+    for (int walk = 0; walk < stage.walks(); walk++) {
+      Rule broken = WalkResult.play(raft, stage, walk).broken();
+      if (broken != null) {
+        assertThat(broken.kind()).as("%s in walk %d", broken, walk).isNotEqualTo(Rule.Kind.SAFETY);
+        assertThat(broken).isNotIn(Rule.NO_EXCEPTION, Rule.CALLS_RETURN, Rule.HAS_INTERFACE);
+      }
+    }
   }
 }

@@ -38,6 +38,19 @@ abstract class Shop {
     servers.forEach(server -> server.startEmpty(firstVoters, raft));
   }
 
+  /** Starts a group in which s0 leads term 1, and all have applied 1:1, a command or the no-op. */
+  void openSale(int voters, Implementation raft) {
+    start(voters, raft);
+    s0.timeOut();
+    talk(packet -> true);
+    if (s0.log().isEmpty()) {
+      s0.propose("open the sale");
+      talk(packet -> true);
+    }
+    s0.heartbeat();
+    talk(packet -> true);
+  }
+
   void send(ShopServer from, int to, Object message) {
     network.add(new Packet(from, servers.get(to), message));
   }
