@@ -1,12 +1,14 @@
 package io.raftlessons.book;
 
+import static io.raftlessons.book.ChangedRaft.changed;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlessons.emptypage.RaftServer.Saved;
 import io.raftlessons.emptypage.check.Implementation;
+import io.raftlessons.emptypage.lab.Variant.Edit;
 import io.raftlessons.emptypage.lesson2.PlainRaft;
+import java.io.IOException;
 import java.util.List;
-import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Plays the runs of chapter 1. They need a log, so they use the Raft of lesson 2. */
@@ -39,20 +41,19 @@ class Chapter1Test extends Shop {
   }
 
   @Test
-  void problem3ServersThatStopCountingTheSilentOnesSellASeatTwice() {
-    openSale(5, OURS);
-    elect(s2, 2, s3, s4);
-    s2.propose("Ada 7");
-    talk(s2, s3, s4);
-
-    for (ShopServer server : List.of(s0, s1)) {
-      Saved disk = server.saved();
-      server.startEmpty(Set.of(0, 1), OURS);
-      server.restartWith(disk);
-    }
-    elect(s0, 2, s1);
-    s0.propose("Bob 7");
+  @Tag("slow")
+  void problem3OnlyTheHalfWithS0Decides() throws IOException {
+    List<Edit> s0BreaksTies =
+        List.of(
+            new Edit("votes.size() >", "votes.size() + (votes.contains(0) ? 1 : 0) >"),
+            new Edit("copies >", "copies + (me == 0 || matchIndex[0] >= index ? 1 : 0) >"));
+    start(4, changed(2, s0BreaksTies));
+    elect(s0, 1, s1);
+    s0.propose("Ada 7");
     talk(s0, s1);
-    assertSoldTwice(s2, s0);
+    assertThat(s0.seat(7)).isEqualTo("Ada");
+
+    assertThat(stand(s2, s3)).containsExactly(s3);
+    assertThat(s2.isLeader()).isFalse();
   }
 }

@@ -45,6 +45,18 @@ class Chapter2Test extends Shop {
   }
 
   @Test
+  void followerThatObeysBothLeadersLetsBothSellTheSeat() throws IOException {
+    start(3, changed(2, "if (message.term() > currentTerm)", "if (message.term() != currentTerm)"));
+    elect(s0, 1, s1, s2);
+    elect(s1, 2, s2);
+    s1.propose("Ada 7");
+    talk(s1, s2);
+    s0.propose("Bob 7");
+    talk(s0, s2);
+    assertSoldTwice(s1, s0);
+  }
+
+  @Test
   void onlyTheFirstOfTwoCandidatesGetsTheVote() {
     bothCandidatesAskS1(OURS);
     assertThat(leaders()).containsExactly(s0);

@@ -5,8 +5,10 @@ import static io.raftlessons.book.ChangedRaft.changed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.emptypage.RaftServer.AppendEntriesReply;
+import io.raftlessons.emptypage.RaftServer.Entry;
 import io.raftlessons.emptypage.check.Goal;
 import io.raftlessons.emptypage.check.Implementation;
+import io.raftlessons.emptypage.lab.Variant.Edit;
 import io.raftlessons.emptypage.lesson2.PlainRaft;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -18,6 +20,23 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class Chapter4Test extends Shop {
   private static final Implementation OURS = Implementation.of(PlainRaft::new);
+
+  @Test
+  void followerThatAppendsWhateverArrivesGetsAnotherOrder() throws IOException {
+    List<Edit> obviousPlan =
+        List.of(
+            new Edit("prev = nextIndex[peer] - 1", "prev = Math.max(0, log.size() - 1)"),
+            new Edit("current && matches", "current"),
+            new Edit("store(prev,", "store(log.size(),"));
+    start(3, changed(2, obviousPlan));
+    elect(s0, 1, s1);
+    s0.propose("Ada 7");
+    List<Packet> overtaken = delay(s0, s1);
+    s0.propose("Bob 7");
+    deliver(s0, s1);
+    deliver(overtaken);
+    assertThat(s1.saved().log()).map(Entry::command).containsExactly("Bob 7", "Ada 7");
+  }
 
   @Test
   void twoLeadersPutDifferentOrdersAtTheSameIndex() {

@@ -90,6 +90,20 @@ class Chapter5Test extends Shop {
   }
 
   @Test
+  void highTermWithAnOldLogDeposesTheLeaderButGetsNoVote() {
+    adaBuysWithoutS2(OURS);
+    while (s2.term() < 8) {
+      s2.timeOut();
+    }
+    assertThat(stand(s2, s0, s1)).isEmpty();
+    assertThat(leaders()).isEmpty();
+
+    elect(s1, 10, s0, s2);
+    talk(s0, s1, s2);
+    assertLogs("1:1 2:1", "1:1 2:1", "1:1 2:1");
+  }
+
+  @Test
   void figure8ReplacesAnOrderOnAMajorityButAdaHasNoTicket() {
     figure8UpToPanelC(OURS);
     figure8PanelD();

@@ -56,6 +56,20 @@ class Chapter10Test extends Shop {
   }
 
   @Test
+  void unsyncedDirectoryLeavesAGapOnlyInAPowerCut() throws IOException {
+    Class<?> file = with(new Edit("disk.syncDirectory(\"\");", ""));
+    assertThat(disksAfter(POWER_CUTS, file)).contains(GAP);
+    assertThat(disksAfter(KILLS, file)).containsOnly(OLD_STATE, OVERLAP, NEW_STATE);
+  }
+
+  @Test
+  void unsyncedFileLosesItsBytesOnlyInAPowerCut() throws IOException {
+    Class<?> file = with(new Edit("file.sync();", ""));
+    assertThat(disksAfter(POWER_CUTS, file)).contains("empty snapshot, log from 201");
+    assertThat(disksAfter(KILLS, file)).containsOnly(OLD_STATE, OVERLAP, NEW_STATE);
+  }
+
+  @Test
   void shorteningTheLogFirstLeavesAGap() throws IOException {
     Class<?> file =
         with(new Edit("shortenLog.run();", ""), new Edit(RENAME, "shortenLog.run();" + RENAME));
@@ -116,17 +130,11 @@ class Chapter10Test extends Shop {
   }
 
   @Test
-  void problem3UnsyncedDirectoryLeavesAGapOnlyInAPowerCut() throws IOException {
-    Class<?> file = with(new Edit("disk.syncDirectory(\"\");", ""));
-    assertThat(disksAfter(POWER_CUTS, file)).contains(GAP);
-    assertThat(disksAfter(KILLS, file)).containsOnly(OLD_STATE, OVERLAP, NEW_STATE);
-  }
-
-  @Test
-  void problem3UnsyncedFileLosesItsBytesOnlyInAPowerCut() throws IOException {
-    Class<?> file = with(new Edit("file.sync();", ""));
-    assertThat(disksAfter(POWER_CUTS, file)).contains("empty snapshot, log from 201");
-    assertThat(disksAfter(KILLS, file)).containsOnly(OLD_STATE, OVERLAP, NEW_STATE);
+  void problem3SyncAfterTheRenameLosesTheSalesUpTo100() throws IOException {
+    String lateSync = "try (Disk.File file = disk.open(NAME)) { file.sync(); }";
+    Class<?> file = with(new Edit("file.sync();", ""), new Edit(RENAME, RENAME + lateSync));
+    // Few power cuts keep the rename and lose all bytes, so this test needs more tries.
+    assertThat(disksAfter(6 * POWER_CUTS, file)).contains("empty snapshot, log from 101");
   }
 
   private static Class<?> with(Edit... edits) throws IOException {

@@ -120,13 +120,13 @@ class Chapter9Test extends Shop {
   }
 
   @Test
-  void problem1FollowerCanHaveANewerSnapshotThanItsLeader() {
-    s1LeadsTerm2(OURS);
-    s1.propose("Cleo 8", "Dan 9");
-    run(5, s0, s1, s2);
-    s1.compact(3);
-    s0.compact(4);
-    assertLogs("[4:2]", "[3:2] 4:2");
+  void problem1FollowersSnapshotCanBeAheadOfANewLeadersCommitIndex() {
+    s0FallsBehindTheSnapshotOfS1();
+    s1.restart();
+    elect(s2, 3, s1);
+    deliver(s2, s1);
+    assertThat(s1.log()).isEqualTo("[4:2] 5:3");
+    assertThat(s2.applied).hasSize(1);
   }
 
   @Test
