@@ -36,6 +36,12 @@ final class CanvasFiles {
     String submission() {
       return name + "_" + id;
     }
+
+    /** Accepts a short id beside one of the same length, as in a new installation of Canvas. */
+    boolean mayBeClassmateOf(Owner other) {
+      boolean isPlausibleId = id.length() >= MIN_ID_DIGITS || id.length() == other.id.length();
+      return isPlausibleId && !name.equals(other.name) && !id.equals(other.id);
+    }
   }
 
   private final Roster roster;
@@ -122,11 +128,18 @@ final class CanvasFiles {
 
   /**
    * Returns whether the folder looks like an export, which has many names with a few files each. A
-   * naming scheme of a course has one name with many files.
+   * naming scheme of a course has one name with many files of the same type.
    */
   private boolean isInAnExport(Owner owner, List<Path> files) {
     long names = filesByOwner.keySet().stream().map(Owner::name).distinct().count();
-    return owner.id().length() >= MIN_ID_DIGITS && names >= Math.max(2, files.size());
+    List<String> extensions = files.stream().map(CanvasFiles::extension).toList();
+    return filesByOwner.keySet().stream().anyMatch(owner::mayBeClassmateOf)
+        && extensions.stream().allMatch(each -> Collections.frequency(extensions, each) <= names);
+  }
+
+  private static String extension(Path file) {
+    String name = FileNames.of(file);
+    return name.contains(".") ? name.substring(name.lastIndexOf('.')) : "";
   }
 
   /** Returns whether two uploads have the same name, or two zip files may hold the same class. */

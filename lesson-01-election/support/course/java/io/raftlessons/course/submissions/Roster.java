@@ -110,19 +110,24 @@ public final class Roster {
   }
 
   /**
-   * Checks that a given roster leads to a table for Moodle or Canvas.
+   * Checks that a given roster fits the submissions.
    *
-   * @throws UsageException if there are submissions, but none of their students is known
+   * @throws UsageException if there are submissions, but none has a known student or a section
    */
   void requireAStudent(List<SubmissionFolder.Entry> submissions) {
     if (file.isPresent()
         && !submissions.isEmpty()
-        && submissions.stream()
-            .flatMap(submission -> students(submission).stream())
-            .noneMatch(GradeImports::isKnown)) {
+        && submissions.stream().noneMatch(this::hasStudentOrSection)) {
       throw new UsageException(
           "%s identifies no student of these submissions. The column '%s' needs the names in the folder, such as '%s'. %s"
               .formatted(file.get(), SUBMISSION, submissions.get(0).name(), GradeImports.NEEDS));
     }
+  }
+
+  /** Accepts a section although it identifies nobody, because rosters for 0.13 may have no more. */
+  private boolean hasStudentOrSection(SubmissionFolder.Entry submission) {
+    return students(submission).stream().anyMatch(GradeImports::isKnown)
+        || rowsOf(submission.name()).stream()
+            .anyMatch(row -> !row.getOrDefault("Section", "").isEmpty());
   }
 }

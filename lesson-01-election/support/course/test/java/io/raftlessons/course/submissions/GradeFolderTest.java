@@ -179,12 +179,7 @@ class GradeFolderTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {
-        "submission,Matrikel\nteam,1",
-        "submission,Email\nother,a@b",
-        "submission,ID",
-        "submission,Section\nteam,A"
-      })
+      strings = {"submission,Matrikel\nteam,1", "submission,Email\nother,a@b", "submission,ID"})
   void rosterThatIdentifiesNoStudentIsRejectedBeforeTheGrading(String table) throws Exception {
     submission("team/notes.txt", "");
     Path roster = Files.writeString(directory.resolve("roster.csv"), table);
@@ -192,6 +187,18 @@ class GradeFolderTest {
         .isInstanceOf(UsageException.class)
         .hasMessageContainingAll("roster.csv", "team", "Email address");
     assertThat(directory.resolve("grades/grades.csv")).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"team", "team.zip"})
+  void rosterWithOnlySectionsGivesGradesButNoTableForCanvas(String name) throws Exception {
+    submission("team.zip", "");
+    Path roster = directory.resolve("roster.csv");
+    Files.writeString(roster, "submission,Section\n" + name + ",A");
+    assertThat(grade("grades.csv", Roster.read(roster))).hasSize(2);
+    assertThat(directory.resolve("grades/canvas.csv")).doesNotExist();
+    assertThat(console.toString(StandardCharsets.UTF_8))
+        .contains("their students are unknown: team.zip", GradeImports.NEEDS);
   }
 
   @Test

@@ -74,6 +74,33 @@ class SubmissionFolderTest {
     assertThat(submissions().get(1).guess()).isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "ann_12_88_work.zip ann_12_89_work-1.zip bob_13_90_work.zip",
+        "ann_7_88_code.zip ann_7_89_tests.zip bob_8_90_work.zip",
+        "ann_1234_87_notes.pdf ann_1234_88_code.zip ann_1234_89_tests.zip bob_1235_90_work.zip"
+      })
+  void smallExportGivesEachStudentOneSubmissionWithAnId(String names) throws IOException {
+    submit(names.split(" "));
+    assertThat(submissions())
+        .flatMap(roster::students)
+        .extracting("Student")
+        .containsExactly("ann", "bob");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "lab_2_1001_ann.zip lab_2_1002_bob.zip doejane_1234_88_work.zip",
+        "lab_2_1001_ann.zip lab_2_1002_bob.zip lesson_2_1003_eve.zip",
+        "raft_2026_10_ann.zip raft_2026_10_bob.zip rafts_2026_10_eve.zip"
+      })
+  void fileWithAnotherNameDoesNotMergeTheStudentsOfANamingScheme(String names) throws IOException {
+    submit(names.split(" "));
+    assertThat(submissions()).hasSize(3);
+  }
+
   @Test
   void rosterThatNamesOneFileOfAStudentInAnExportKeepsTheOthersWithIt() throws IOException {
     submit("doejane_1234_88_code.zip", "doejane_1234_89_notes.txt", "roetom_1235_90_work.zip");
