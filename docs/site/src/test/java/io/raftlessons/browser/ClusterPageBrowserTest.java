@@ -145,6 +145,14 @@ class ClusterPageBrowserTest {
   }
 
   @Test
+  void singleKeyDoesNothingWhenShortcutsAreTurnedOff() {
+    open(ColorScheme.LIGHT, 1280, 900);
+    page.getByLabel("Single-key shortcuts").uncheck();
+    page.keyboard().press("d");
+    assertThat(page.evaluate("document.documentElement.dataset.theme")).isEqualTo("light");
+  }
+
+  @Test
   void pageHasNoKeyboardTrapAndNoFieldThatMakesAPhoneZoom() {
     open(ColorScheme.LIGHT, 1280, 800);
     await("#nodes", "node-3");

@@ -48,6 +48,7 @@ public final class TracePage {
     all.put("DIAGRAM_CSS", Resources.styleOfPage());
     all.put("COMMON_CSS", Resources.text("common.css"));
     all.put("LEGEND", Resources.text("legend.html").strip());
+    all.put("SHORTCUTS_SCRIPT", Resources.text("shortcuts.js"));
     all.put(
         "DIAGRAM_SCRIPT",
         Resources.text("model.js") + Resources.text("diagram.js") + Resources.text("logs.js"));

@@ -120,7 +120,7 @@ document.addEventListener('click', e => {
 document.addEventListener('keydown', e => {
   const typing = e.target.matches('input:not([type=range], [type=checkbox]), select, textarea');
   if (e.ctrlKey || e.metaKey || e.altKey || typing || document.querySelector('dialog[open]')) return;
-  if (KEYS[e.key]) { e.preventDefault(); KEYS[e.key](); }
+  if (KEYS[e.key] && shortcuts.allows(e.key)) { e.preventDefault(); KEYS[e.key](); }
 });
 $('plays').onchange = () => { const chosen = PLAYS[shownEntry = $('plays').value]; startAtTop(() => chosen); };
 $('settings').onchange = e => e.target.id === 'seed' || startAtTop(chosenFreePlay);

@@ -117,7 +117,7 @@ document.addEventListener('keydown', e => {
     return;
   }
   const f = KEYS[e.key] || (/^[1-9]$/.test(e.key) && NODES[e.key - 1] && (() => hide(NODES[e.key - 1])));
-  if (f) { e.preventDefault(); f(e); }
+  if (f && shortcuts.allows(e.key)) { e.preventDefault(); f(e); }
 });
 document.addEventListener('click', e => {
   const t = e.target.closest('[data-p],[data-n]');

@@ -44,7 +44,8 @@ chooseTheme(darkWished.matches);
 darkWished.onchange = () => chooseTheme(darkWished.matches);
 $('theme').onclick = () => chooseTheme(document.documentElement.dataset.theme !== 'dark');
 document.addEventListener('keydown', key => {
-  if (/^(INPUT|SELECT)$/.test(document.activeElement.tagName) || key.ctrlKey || key.metaKey || key.altKey) return;
+  if (!$('single-keys').checked) return;
+  if (document.activeElement.matches('input:not([type=checkbox]), select') || key.ctrlKey || key.metaKey || key.altKey) return;
   if (key.key === 'd') $('theme').click();
   if (key.key === 'l' && model.state) $('live').click();
 });

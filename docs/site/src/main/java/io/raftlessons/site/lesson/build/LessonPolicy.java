@@ -18,7 +18,8 @@ public final class LessonPolicy extends PagePolicy {
           "logs.js",
           "model.js",
           "page.html",
-          "page.js");
+          "page.js",
+          "shortcuts.js");
 
   @Override
   public String[] supplyResources(Collection<? extends String> classes) {
