@@ -1,5 +1,7 @@
 package io.raftlessons.site.pages;
 
+import static io.raftlessons.site.pages.Markdown.children;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -59,12 +61,25 @@ final class Commands {
       }
       fold(opening.get(0), opening.get(opening.size() - 1));
     }
-    for (Node node : section.subList(needsClone ? opening.size() : 0, section.size())) {
+    rewriteAll(section.subList(needsClone ? opening.size() : 0, section.size()));
+  }
+
+  private void rewriteAll(List<Node> nodes) {
+    for (Node node : nodes) {
       if (node instanceof FencedCodeBlock block) {
         rewriteBlock(block);
       } else {
         rewriteSentences(node);
+        rewriteFolds(node);
       }
+    }
+  }
+
+  private void rewriteFolds(Node node) {
+    if (Folds.isFold(node)) {
+      rewriteAll(children(node));
+    } else {
+      children(node).forEach(this::rewriteFolds);
     }
   }
 
@@ -173,7 +188,11 @@ final class Commands {
         : commandSpans(node).map(Code::getLiteral);
   }
 
+  /** Returns the commands in the sentences that a reader sees while all folds are closed. */
   private static Stream<Code> commandSpans(Node node) {
+    if (Folds.isFold(node)) {
+      return Stream.empty();
+    }
     return node instanceof Code code && isCommand(code.getLiteral())
         ? Stream.of(code)
         : children(node).stream().flatMap(Commands::commandSpans);
@@ -181,9 +200,5 @@ final class Commands {
 
   private static boolean isCommand(String line) {
     return line.startsWith("./");
-  }
-
-  private static List<Node> children(Node parent) {
-    return Stream.iterate(parent.getFirstChild(), node -> node != null, Node::getNext).toList();
   }
 }

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.commonmark.Extension;
 import org.commonmark.ext.gfm.tables.TablesExtension;
 import org.commonmark.ext.heading.anchor.HeadingAnchorExtension;
@@ -43,6 +44,7 @@ final class Markdown {
             TablesExtension.create(),
             HeadingAnchorExtension.builder().idPrefix(Addresses.anchorPrefix(path)).build());
     document = Parser.builder().extensions(extensions).build().parse(source);
+    Folds.group(document);
   }
 
   String path() {
@@ -93,6 +95,10 @@ final class Markdown {
       last = last.getNext();
     }
     last.insertAfter(block(html));
+  }
+
+  static List<Node> children(Node parent) {
+    return Stream.iterate(parent.getFirstChild(), node -> node != null, Node::getNext).toList();
   }
 
   static HtmlBlock block(String html) {

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jsoup.Jsoup;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -97,6 +98,29 @@ class CommandsTest {
     assertThat(visible(html))
         .isEqualToIgnoringWhitespace(
             "What breaks today RED a test Our tests print this with bug E10. Two servers lead.");
+  }
+
+  @Test
+  void commandInAFoldedAnswerDoesNotHideTheProblems() throws IOException {
+    String html =
+        rewritten(
+            """
+            ## Problems
+            Who leads?
+
+            <details><summary>Answer</summary>
+
+            Run `./lab reference ElectionDemoTest`.
+
+            Then use `./lab hint 1.2`.
+
+            </details>
+
+            Who votes?
+            """);
+    assertThat(Jsoup.parse(html).select("article > p").eachText())
+        .containsExactly("Who leads?", "Who votes?");
+    assertThat(visible(html)).contains("Then use Show a hint").doesNotContain("./lab");
   }
 
   private String rewritten(String markdown) throws IOException {

@@ -161,6 +161,40 @@ class SiteTest {
   }
 
   @Test
+  void foldOfAStepStaysInItsSectionAndOutOfTheSearch(@TempDir Path clone) throws IOException {
+    Files.writeString(
+        clone.resolve("text.md"),
+        """
+        # Votes
+        ### Step 1
+        before
+
+        <details><summary>How we wrote it</summary>
+
+        ### Secret
+        ```java
+        int secret;
+        ```
+
+        | field |
+        |---|
+        | `secret` |
+
+        </details>
+
+        after
+        """);
+    Markdown text = new Markdown(clone, "text.md");
+    text.appendTo(text.heading("Step 1").orElseThrow(), "<p>end</p>");
+    String page = "<main>" + text.article(new Addresses(clone), "") + "</main>";
+    assertThat(Jsoup.parse(page).select("details .language-java").text()).isEqualTo("int secret;");
+    assertThat(SearchIndex.entries(Map.of("a.html", page)))
+        .containsExactly(
+            new SearchIndex.Entry("a.html#text", "", "Votes", ""),
+            new SearchIndex.Entry("a.html#step-1", "Votes", "Step 1", "before after end"));
+  }
+
+  @Test
   void javadocHasExactlyThePackagesThatTheGuideNames() {
     String table =
         String.valueOf(PAGES.get("docs/reference/packaging.html"))
