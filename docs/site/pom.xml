@@ -23,6 +23,7 @@
     <codemirror.version>5.65.21</codemirror.version>
     <fuse.version>7.1.0</fuse.version>
     <jsoup.version>1.24.1</jsoup.version>
+    <axe.version>4.11.3</axe.version>
     <playwright.version>1.62.0</playwright.version>
     <!-- The options of io.raftlessons.site.Main. -->
     <site.command>site</site.command>
@@ -193,6 +194,19 @@
       <artifactId>playwright</artifactId>
       <version>${playwright.version}</version>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <!-- The tests need only the script axe.min.js of this jar. -->
+      <groupId>com.deque.html.axe-core</groupId>
+      <artifactId>playwright</artifactId>
+      <version>${axe.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
   </dependencies>
 

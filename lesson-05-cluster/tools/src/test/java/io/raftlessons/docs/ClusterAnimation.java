@@ -47,6 +47,7 @@ final class ClusterAnimation {
       .shown, .timer, .message { animation: var(--length) linear infinite }
       .shown { animation-timing-function: step-end } .shown:not(.last), .message { opacity: 0 }
       @media (prefers-reduced-motion: reduce) { .shown, .timer, .message { animation-name: none !important } }
+      #still:target * { animation-name: none !important }
       """;
 
   private final List<Frame> frames;
@@ -75,7 +76,7 @@ final class ClusterAnimation {
     animation.alternatives(frame -> "<text x=\"280\" y=\"336\">" + frame.subtitle() + "</text>");
     return format(
         """
-        <svg xmlns="http://www.w3.org/2000/svg" role="img" width="560" height="356" viewBox="0 0 560 356" style="--length: %dms">
+        <svg xmlns="http://www.w3.org/2000/svg" id="still" role="img" width="560" height="356" viewBox="0 0 560 356" style="--length: %dms">
         <title>Three Raft servers elect a leader, and replace it after a crash</title>
         <style>
         %s%s</style>

@@ -2,6 +2,8 @@ package io.raftlessons.site.pages;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftlessons.course.trace.Resources;
+import io.raftlessons.course.trace.TracePage;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -15,6 +17,9 @@ import java.util.stream.Stream;
 final class Assets {
   static final String CODEMIRROR_SCRIPT = "codemirror.js";
   static final String CODEMIRROR_STYLE = "codemirror.css";
+
+  /** The script that the site shares with the pages of plays and traces. */
+  static final String SHORTCUTS_SCRIPT = "shortcuts.js";
 
   private static final List<String> CODEMIRROR_SCRIPTS =
       List.of(
@@ -49,6 +54,7 @@ final class Assets {
             case CODEMIRROR_SCRIPT -> ofWebJar("codemirror", CODEMIRROR_SCRIPTS);
             case CODEMIRROR_STYLE -> ofWebJar("codemirror", CODEMIRROR_STYLES);
             case FUSE_SCRIPT -> ofWebJar("fuse.js", List.of("dist/fuse.min.js"));
+            case SHORTCUTS_SCRIPT -> Resources.text(TracePage.class, name);
             default -> Html.resource("assets/" + name);
           });
     }

@@ -47,7 +47,8 @@ final class JavadocPages {
           // OpenJDK 17 imports this style sheet of fonts, but does not write it.
           folder.add(
               address,
-              Files.readString(file).replace("@import url('resources/fonts/dejavu.css');", ""));
+              Files.readString(file).replace("@import url('resources/fonts/dejavu.css');", "")
+                  + Html.resource("assets/javadoc.css"));
         } else {
           folder.add(address, Files.readAllBytes(file));
         }

@@ -15,7 +15,11 @@ final class Layout {
           "checksum.js",
           "progress.js",
           "chapters.js",
+          "pictures.js",
           "commands.js",
+          "listings.js",
+          "print.js",
+          Assets.SHORTCUTS_SCRIPT,
           "search.js");
 
   /** The scripts that colour code. */

@@ -188,7 +188,7 @@ class SiteBrowserTest extends SiteInChromium {
     click("Run 1.3");
     assertThat(page.locator(".red").first()).containsText("not finished after");
     page.locator(".red .place").first().click();
-    assertThat(page.locator("#editor textarea")).isFocused();
+    assertThat(page.locator("#editor [role=textbox]")).isFocused();
 
     write(solved());
     click("Run the lesson");
@@ -215,7 +215,7 @@ class SiteBrowserTest extends SiteInChromium {
     String starter = Html.resource("starters/MyRaft.txt");
     open(page, ELECTION);
     page.locator("article button.place").first().click();
-    assertThat(page.locator("#editor textarea")).isFocused();
+    assertThat(page.locator("#editor [role=textbox]")).isFocused();
     click("Hints");
     click("Show the first hint");
     assertThat(page.locator("#hint-subject :checked")).containsText("Chapter 2, step 1");
@@ -795,7 +795,7 @@ class SiteBrowserTest extends SiteInChromium {
     write("class MyElection {}");
     assertThat(page.locator("#notice")).containsText("does not save your work");
     page.keyboard().press("Escape");
-    assertThat(page.locator("#editor textarea")).not().isFocused();
+    assertThat(page.locator("#editor [role=textbox]")).not().isFocused();
   }
 
   @Test

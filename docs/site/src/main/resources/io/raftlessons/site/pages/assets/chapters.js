@@ -14,13 +14,6 @@ function markChapter() {
   }
 }
 
-// A diagram is wider than a narrow column, so a click opens it in its full size.
-for (const picture of all('article img:not(a img)')) {
-  const link = el('a', {href: picture.src, className: 'picture'});
-  picture.replaceWith(link);
-  link.append(picture);
-}
-
 markChapter();
 // A browser may set :target only when the page is loaded.
 addEventListener('load', markChapter);

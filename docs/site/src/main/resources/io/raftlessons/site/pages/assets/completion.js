@@ -36,7 +36,11 @@ class Completion {
       ...candidates.filter(member => member.name.startsWith(typed)),
       ...candidates.filter(member => !member.name.startsWith(typed) && (position(member) === 0 || (position(member) > 0 && typed.length > 2)))];
     const result = {from, to, list: matching.slice(0, Completion.MAX_ITEMS).map(member => this.#item(member))};
-    CodeMirror.on(result, 'select', (item, element) => this.#document(item.member, element.parentElement));
+    CodeMirror.on(result, 'select', (item, element) => {
+      const list = element.parentElement;
+      list.ariaLabel = 'Completions';
+      this.#document(item.member, list, view.cursorCoords(true, 'window'));
+    });
     for (const event of ['close', 'update']) CodeMirror.on(result, event, () => $('documentation')?.remove());
     return result;
   }
@@ -57,7 +61,7 @@ class Completion {
   }
 
   /** Shows the documentation of a member above or below the list, away from the cursor's line. */
-  #document(member, list) {
+  #document(member, list, cursor) {
     $('documentation')?.remove();
     if (!member.doc) return;
     const box = el('div', {id: 'documentation', role: 'status'}, el('code', {}, member.name + parametersOf(member)), member.doc);
@@ -66,7 +70,7 @@ class Completion {
     const boxWidth = Math.min(Math.max(width, 420), innerWidth - 16);
     box.style.width = `${boxWidth}px`;
     box.style.left = `${Math.max(8, Math.min(left, innerWidth - boxWidth - 20))}px`;
-    const fitsBelow = bottom + box.offsetHeight + 4 < innerHeight && top > document.querySelector('.CodeMirror-cursor')?.getBoundingClientRect().top;
+    const fitsBelow = bottom + box.offsetHeight + 4 < innerHeight && top > cursor.top;
     box.style.top = `${fitsBelow ? bottom + 4 : Math.max(0, top - box.offsetHeight - 26)}px`;
   }
 }

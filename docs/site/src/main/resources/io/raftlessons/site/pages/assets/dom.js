@@ -22,9 +22,11 @@ function el(tag, properties, ...children) {
   return element;
 }
 
-/** Replaces the children of an element. See {@link el}. */
+/** Replaces the children of an element. If a child had the focus, the surrounding area takes it. See {@link el}. */
 function fill(element, ...children) {
+  const hadFocus = element.contains(document.activeElement);
   element.replaceChildren(...children.flat(Infinity).filter(child => child instanceof Node || typeof child === 'string'));
+  if (hadFocus) element.closest('[tabindex]')?.focus();
 }
 
 /** @param {string} label @param {() => void} action @param {string} [className] */
@@ -33,5 +35,5 @@ const button = (label, action, className = '') => el('button', {className, oncli
 /** Returns the last part of a path. @param {string} path */
 const baseName = path => path.slice(path.lastIndexOf('/') + 1);
 
-/** Says a sentence to a screen reader. @param {string} sentence */
-const announce = sentence => $('announcement').textContent = sentence;
+/** Says a sentence to a screen reader. The new element makes a repeated sentence count as a change. @param {string} sentence */
+const announce = sentence => fill($('announcement'), el('p', {}, sentence));

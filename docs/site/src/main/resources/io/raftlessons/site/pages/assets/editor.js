@@ -2,6 +2,9 @@
 'use strict';
 
 class Editor {
+  /** The code that browsers report for a key that an input method handles. */
+  static INPUT_METHOD_KEY_CODE = 229;
+
   /** @type {WorkFile} the file that the editor shows */
   file;
 
@@ -17,6 +20,10 @@ class Editor {
     this.view = CodeMirror($('editor'), {
       mode: JAVA_MODE,
       theme: 'course',
+      // The default style types into a hidden, empty field, in which a screen reader finds no text.
+      inputStyle: 'contenteditable',
+      // A screen reader can read only the lines that are drawn.
+      viewportMargin: Infinity,
       screenReaderLabel: 'Java code. Press Escape to leave the editor',
       lineNumbers: true,
       lineWrapping: true,
@@ -36,7 +43,11 @@ class Editor {
         'Esc': () => $('splitter').focus(),
       },
     });
+    Object.assign(this.view.getInputField(), {role: 'textbox', ariaMultiLine: 'true', tabIndex: 0});
     this.#letTabPass();
+    this.#takeInsertedTextAtOnce();
+    // In a low window, a result may have scrolled the editor out of view.
+    this.view.on('keydown', () => $('editor').scrollIntoView({block: 'nearest'}));
     this.view.on('inputRead', (view, change) => completion.afterTyping(view, change.text.join('\n')));
     this.view.on('renderLine', (view, line, element) => {
       // A wrapped line continues to the right of its indentation.
@@ -57,6 +68,22 @@ class Editor {
       this.#tabbing = event.key === 'Tab' && (this.#tabbing || !$('editor').contains(event.target));
       event.codemirrorIgnore = this.#tabbing;
     }, true);
+  }
+
+  /** Takes the text of dictation or an input method. CodeMirror would read it after a delay, and lose it if a key came first. */
+  #takeInsertedTextAtOnce() {
+    // A phone's keyboard tracks the field, and expects the browser to insert the text.
+    if (matchMedia('(pointer: coarse)').matches) return;
+    this.view.getInputField().addEventListener('beforeinput', event => {
+      if (event.inputType !== 'insertText' || event.isComposing || !event.data) return;
+      event.preventDefault();
+      this.view.replaceSelection(event.data, 'end', '+input');
+    });
+    this.view.on('keydown', (view, event) => {
+      const {input} = view.display; // CodeMirror has no public method that ends a composition.
+      if (!input.composing?.done || event.keyCode === Editor.INPUT_METHOD_KEY_CODE) return;
+      input.forceCompositionEnd();
+    });
   }
 
   /** @param {string} name a path or only the name of a file */
@@ -119,7 +146,9 @@ class Editor {
         doc.removeLineClass(line, 'wrap', 'error-line');
       });
     }
+    const before = $('errors').textContent;
     fill($('errors'), errors.map(error => this.errorItem(error)));
+    if (errors.length && $('errors').textContent !== before) announce(`Error 1 of ${errors.length}: ${$('errors').firstChild.textContent}`);
   }
 
   /** @param {CompilerError} error */

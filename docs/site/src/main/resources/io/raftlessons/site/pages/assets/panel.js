@@ -13,6 +13,7 @@ const panel = {
 
   /** @param {'task' | 'result' | 'hints' | 'solution'} name */
   show(name) {
+    const focusedPanel = document.activeElement.closest('[role=tabpanel]');
     for (const tab of all('[role=tab]')) {
       const chosen = tab.id === `tab-${name}`;
       tab.ariaSelected = String(chosen);
@@ -21,6 +22,12 @@ const panel = {
     }
     if (name === 'result') this.grow();
     else this.shrink();
+    if (focusedPanel?.hidden) $(`panel-${name}`).focus();
+  },
+
+  /** Scrolls to the panel, if the window is too low for the whole workbench. */
+  reveal() {
+    $('workbench').scrollTop = $('workbench').scrollHeight;
   },
 
   /** Makes the panel as high as the result needs, if the tab Result is shown. */
@@ -55,7 +62,10 @@ const panel = {
 };
 
 for (const tab of all('[role=tab]')) {
-  tab.onclick = () => panel.show(tab.id.replace('tab-', ''));
+  tab.onclick = () => {
+    panel.show(tab.id.replace('tab-', ''));
+    panel.reveal();
+  };
   tab.onkeydown = ({key}) => {
     const step = {ArrowLeft: -1, ArrowRight: 1}[key];
     if (!step) return;

@@ -66,13 +66,11 @@ class Results {
   /** Shows a headline with its details. @param {'good' | 'bad' | ''} tone */
   say(tone, headline, ...details) {
     const area = $('panel-result');
-    const hadFocus = area.contains(document.activeElement);
     this.storyStage = undefined;
     area.classList.remove('outdated');
     fill(area, el('h2', {className: `verdict ${tone}`}, headline), details);
     this.#makeRoom();
     area.scrollTop = 0;
-    if (hadFocus) area.focus();
     announce(headline);
   }
 
@@ -188,9 +186,11 @@ class Results {
     announce(sentence);
   }
 
-  /** Enlarges the panel, unless the student has gone on typing during the run. */
+  /** Enlarges the panel and scrolls to it, unless the student has gone on typing during the run. */
   #makeRoom() {
-    if (!$('panel-result').classList.contains('old')) panel.grow();
+    if ($('panel-result').classList.contains('old')) return;
+    panel.grow();
+    panel.reveal();
   }
 
   #story(story) {

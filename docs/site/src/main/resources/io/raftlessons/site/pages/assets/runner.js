@@ -66,6 +66,7 @@ class Runner {
     const run = ++this.#latest;
     const current = () => run === this.#latest;
     this.#enter(phase, status);
+    announce(status);
     try {
       const {errors, open = []} = await this.load(current);
       if (!current()) return;

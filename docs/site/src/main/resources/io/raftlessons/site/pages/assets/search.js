@@ -24,8 +24,8 @@ class SearchDialog {
       if ((target === this.#dialog || target.closest('a, button')) && !ctrlKey && !metaKey) this.#dialog.close();
     };
     addEventListener('keydown', event => {
-      const typing = event.target.isContentEditable || event.target.matches('input, textarea');
-      const opens = event.ctrlKey || event.metaKey ? event.key === 'k' : event.key === '/' && !typing;
+      const typing = event.target.isContentEditable || event.target.matches('input:not([type=checkbox]), textarea');
+      const opens = event.ctrlKey || event.metaKey ? event.key === 'k' : event.key === '/' && !typing && shortcuts.allows(event.key);
       if (!opens || event.defaultPrevented || document.querySelector('dialog[open]')) return;
       event.preventDefault();
       this.#open();

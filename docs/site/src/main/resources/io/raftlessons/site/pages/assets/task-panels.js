@@ -140,8 +140,9 @@ class TaskPanels {
   }
 
   #solution(task) {
-    if (task.solution) return javaBlock(task.solution);
-    return task.difference ? differenceBlock(task.difference) : task.methods.map(method => javaBlock(method.solution));
+    if (task.solution) return withCopyButton(javaBlock(task.solution));
+    if (task.difference) return withCopyButton(differenceBlock(task.difference));
+    return task.methods.map(method => withCopyButton(javaBlock(method.solution)));
   }
 
   /** @param {Task | Step} subject */
@@ -183,7 +184,7 @@ class TaskPanels {
     return [
       el('p', {}, button('Take our code after this step', () => this.bench.skip.to(step)), ' if the lines below do not fit your class. Your own code is kept.'),
       el('p', {}, sentence),
-      differenceBlock(difference),
+      withCopyButton(differenceBlock(difference)),
     ];
   }
 

@@ -258,6 +258,7 @@ class Workbench {
       this.editor.view.focus();
     }));
     this.#showView('code');
+    $('notice').scrollIntoView({block: 'nearest'});
   }
 
   /** Compiles the files, and marks their errors. The first check also warms up the workers. */
@@ -350,7 +351,10 @@ class Workbench {
 
   /** Chooses what a narrow screen shows. A wide screen shows both. @param {'text' | 'code'} view */
   #showView(view) {
+    const focused = document.activeElement;
     document.body.classList.toggle('shows-code', view === 'code');
+    const shown = view === 'code' ? $('workbench') : document.querySelector('main');
+    if (getComputedStyle(focused).visibility === 'hidden') shown.focus({preventScroll: true});
     $('view-text').ariaPressed = String(view === 'text');
     $('view-code').ariaPressed = String(view === 'code');
   }

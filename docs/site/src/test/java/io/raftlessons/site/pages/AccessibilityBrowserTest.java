@@ -1,0 +1,187 @@
+package io.raftlessons.site.pages;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import com.microsoft.playwright.Frame;
+import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.ColorScheme;
+import io.raftlessons.course.Lesson;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Checks the built site against WCAG 2.1 A and AA. The site must contain all programs. */
+class AccessibilityBrowserTest extends SiteInChromium {
+  /** Returns the violations in one frame. */
+  private static final String RUN_AXE =
+      """
+      async () => {
+        const {violations} = await axe.run({
+          runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa'],
+          iframes: false, preload: false, resultTypes: ['violations']});
+        return violations.flatMap(({id, nodes}) => nodes.map(node => `${id}: ${node.target}`));
+      }""";
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "index.html",
+        "lesson-01-election/chapters/03-network.html",
+        "lesson-01-election/index.html#task-1.1",
+        "lesson-01-election/src/main/java/io/raftlessons/emptypage/RaftServer.java.html",
+        "docs/learn/setup.html",
+        "docs/learn/why.html#1-oldVoteReply",
+        "docs/play.html",
+        "docs/zh/index.html",
+        "javadoc/index.html",
+        "javadoc/io/raftlessons/snapshots/RaftBuilder.html",
+        "licenses/index.html",
+        "traces/election.html"
+      })
+  void eachKindOfPagePassesAxeWithItsFoldsOpen(String address) {
+    open(page, address);
+    page.locator("article details").evaluateAll("folds => folds.forEach(fold => fold.open = true)");
+    assertPassesAxeInBothThemesAndWidths();
+  }
+
+  @Test
+  void searchAndStoryPassAxe() {
+    open(page, "index.html");
+    page.click("#open-search");
+    page.fill("#search-field", "commit rule");
+    page.waitForSelector("#search-results a");
+    assertPassesAxeInBothThemesAndWidths();
+
+    open(page, "docs/learn/why.html#1-oldVoteReply/3");
+    page.frameLocator("#story iframe").locator(".roles").waitFor();
+    assertPassesAxeInBothThemesAndWidths();
+  }
+
+  @Test
+  void resultAndFilesPassAxe() {
+    open(page, ELECTION);
+    click("Run Stage 1");
+    assertThat(verdict()).hasText("Step 1 is next.");
+    assertPassesAxeInBothThemesAndWidths();
+
+    page.click("#open-files");
+    assertPassesAxeInBothThemesAndWidths();
+  }
+
+  static List<String> pagesWithAnEditor() throws IOException {
+    return Site.workbenches(Lesson.all()).stream().map(Workbench::address).toList();
+  }
+
+  @ParameterizedTest
+  @MethodSource("pagesWithAnEditor")
+  void editorAt200PercentZoomExposesItsTextAndShowsTheResult(String address) {
+    page.setViewportSize(683, 325);
+    open(page, address);
+    click("Code");
+    write("first" + "\n".repeat(100) + "last");
+    Locator field = page.locator("#editor [role=textbox]");
+    assertThat(field).containsText("first");
+    assertThat(field).containsText("last");
+
+    page.keyboard().press("Control+Enter");
+    assertThat(verdict()).isInViewport();
+    assertThat(page.locator("#panel-result").boundingBox().height).isGreaterThan(100);
+    page.keyboard().type("x");
+    assertThat(field.getByText("lastx")).isInViewport();
+  }
+
+  @Test
+  void keyDirectlyAfterAnInputMethodKeepsTheComposedText() {
+    open(page, ELECTION);
+    write("// ");
+    JsonObject composition = new JsonObject();
+    composition.addProperty("text", "ni");
+    composition.addProperty("selectionStart", 2);
+    composition.addProperty("selectionEnd", 2);
+    context.newCDPSession(page).send("Input.imeSetComposition", composition);
+    page.keyboard().insertText("你");
+    page.keyboard().type("ab");
+    assertThat(editorText()).isEqualTo("// 你ab");
+  }
+
+  @Test
+  void focusStaysInTheWorkbenchWhenItsButtonDisappears() {
+    open(page, ELECTION);
+    click("Hints");
+    click("Show the first hint");
+    click("Show the next hint");
+    click("Show the next hint");
+    click("Take our code after this step");
+    assertThat(page.locator("#panel-result")).isFocused();
+    click("Undo");
+    assertThat(page.locator("#notice")).isFocused();
+  }
+
+  @Test
+  void eachRunAndEachErrorWhileTypingAreAnnounced() {
+    open(page, ELECTION);
+    Locator announcement = page.locator("#announcement");
+    click("Run Stage 1");
+    assertThat(announcement).containsText("Step 1 is");
+    assertThat(announcement.evaluate("region => { $('run').click(); return region.textContent; }"))
+        .isEqualTo("Compiling…");
+    assertThat(announcement).containsText("Step 1 is");
+
+    append("}");
+    assertThat(announcement).containsText("Error 1 of 1: MyRaft.java:");
+  }
+
+  @Test
+  void singleKeysThatAreTurnedOffOnOnePageDoNothingOnAnyPage() {
+    open(page, "index.html");
+    page.getByLabel("Single-key shortcuts").uncheck();
+    page.keyboard().press("/");
+    assertThat(page.locator("#search-dialog")).isHidden();
+    page.keyboard().press("Control+k");
+    assertThat(page.locator("#search-dialog")).isVisible();
+
+    for (String address : List.of("docs/play.html", "traces/election.html")) {
+      open(page, address);
+      page.keyboard().press("d");
+      assertThat(page.locator("html")).hasAttribute("data-theme", "light");
+    }
+  }
+
+  @Test
+  void buttonReplacesTheAnimationByAStillPicture() {
+    open(page, "index.html");
+    click("Stop the animation");
+    page.navigate((String) page.locator(".hero img").evaluate("picture => picture.src"));
+    assertThat(page.evaluate("document.getAnimations().length")).isEqualTo(0);
+  }
+
+  private void assertPassesAxeInBothThemesAndWidths() {
+    for (Frame frame : page.frames()) {
+      frame.evaluate(Html.resource("/axe.min.js"));
+    }
+    assertPassesAxe(ColorScheme.DARK, 1366);
+    assertPassesAxe(ColorScheme.LIGHT, 320);
+  }
+
+  private void assertPassesAxe(ColorScheme theme, int width) {
+    page.emulateMedia(new Page.EmulateMediaOptions().setColorScheme(theme));
+    page.setViewportSize(width, 768);
+    // The scripts react to the new size and theme when the browser draws the page.
+    page.evaluate(
+        "new Promise(drawn => requestAnimationFrame(() => requestAnimationFrame(drawn)))");
+    for (Frame frame : page.frames()) {
+      assertThat(frame.evaluate(RUN_AXE))
+          .as("violations of %s, %s, at %d px", frame.url(), theme, width)
+          .isEqualTo(List.of());
+    }
+    assertThat(page.evaluate("document.documentElement.scrollWidth"))
+        .as("width of %s", page.url())
+        .isEqualTo(width);
+  }
+}
