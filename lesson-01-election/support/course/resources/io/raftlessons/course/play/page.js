@@ -86,6 +86,7 @@ const runOrPause = () => then(() => clock.running ? pause() : run());
 function help() {
   $('commands').replaceChildren(...Object.entries((play ? lesson(play) : P.lessons[0]).commands).flatMap(([usage, meaning]) => [el('dt', {}, usage), el('dd', {}, paragraphs(meaning))]));
   $('keys').showModal();
+  $('command').focus();
 }
 function toMarked() {
   const target = document.querySelector('.next') || document.querySelector('[data-command]');
