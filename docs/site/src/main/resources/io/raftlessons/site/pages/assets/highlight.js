@@ -13,6 +13,13 @@ function colouredLines(text) {
   return lines;
 }
 
+/** Returns a line that continues to the right of its indentation if the column is too narrow. @param {(Node | string)[]} tokens */
+function wrappingLine(tokens) {
+  const line = el('span', {className: 'wrapping'}, tokens, '\n');
+  line.style.setProperty('--hanging', `${CodeMirror.countColumn(line.textContent, null, 2) + 4}ch`);
+  return line;
+}
+
 /** @param {string} text */
 const javaBlock = text => el('pre', {}, el('code', {}, colouredLines(text).map(line => [line, '\n'])));
 
@@ -28,5 +35,5 @@ for (const code of all('code.language-java')) {
   const lines = colouredLines(code.textContent.trimEnd());
   // On the page of a source file, each line is an element that links point to. These elements must stay.
   if (code.childElementCount) lines.forEach((line, index) => fill(code.children[index], line));
-  else fill(code, lines.map(line => [line, '\n']));
+  else fill(code, lines.map(wrappingLine));
 }
