@@ -65,13 +65,24 @@ public final class FileReplacement {
       }
       Files.write(draft, content);
       PortableFiles.syncFile(draft);
-      if (exists && !PortableFiles.haveSameOwnersAndLinkCount(draft, file)) {
-        overwrite(file, content);
-      } else {
+      if (!exists) {
         PortableFiles.rename(draft, file);
+      } else if (PortableFiles.haveSameOwnersAndLinkCount(draft, file)) {
+        renameOrOverwrite(draft, file, content);
+      } else {
+        overwrite(file, content);
       }
     } finally {
       Files.deleteIfExists(draft);
+    }
+  }
+
+  /** Overwrites a file that refuses the rename, such as one that is mounted into a container. */
+  static void renameOrOverwrite(Path draft, Path file, byte[] content) throws IOException {
+    try {
+      PortableFiles.rename(draft, file);
+    } catch (FileSystemException refused) {
+      overwrite(file, content);
     }
   }
 

@@ -53,6 +53,15 @@ class FileReplacementTest {
   }
 
   @Test
+  void fileIsOverwrittenIfTheRenameIsRefused() throws IOException {
+    // Only root can mount a file. The system also refuses to rename a directory onto a file.
+    Path draft = Files.createDirectory(directory.resolve("draft"));
+    FileReplacement.renameOrOverwrite(draft, file, "new".getBytes(UTF_8));
+
+    assertThat(file).hasContent("new");
+  }
+
+  @Test
   void symbolicLinkAndPermissionsStay() throws IOException {
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxrw----"));
     TextFile.writeString(Files.createSymbolicLink(link, file.getFileName()), "new");
