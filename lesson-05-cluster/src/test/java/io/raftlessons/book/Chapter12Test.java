@@ -219,6 +219,29 @@ class Chapter12Test extends StoreShop {
     assertThat(history.verdict()).isEqualTo(VIOLATION);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "plain, no answer, Ada, OK",
+    "readsBeforeNoop, '', '', VIOLATION",
+    "readsValueAtRequest, no answer, '', VIOLATION"
+  })
+  void newLeaderMustReadAfterItsNoOp(
+      String store, String beforeNoOp, String afterNoOp, Outcome verdict) throws IOException {
+    open(store);
+    submit(s0, adasSeat);
+    talk(s0, s1);
+    assertThat(answer(s0, adasSeat)).isEqualTo("Ada");
+    up.remove(s0);
+    elect(s1, 2, s2);
+    loseAll();
+
+    assertThat(ask(s1, bobsRead)).isEqualTo(beforeNoOp);
+    assertLogs("1:1 2:1", "1:1 2:1 3:2", "1:1");
+    settle(s1);
+    assertThat(answer(s1, bobsRead)).isEqualTo(afterNoOp);
+    assertThat(history.verdict()).isEqualTo(verdict);
+  }
+
   // The problems, in their order
 
   @ParameterizedTest
@@ -288,27 +311,24 @@ class Chapter12Test extends StoreShop {
     ChangedRaft.assertSafe(probesTwice, Goal.STORE);
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "plain, no answer, Ada, OK",
-    "readsBeforeNoop, '', '', VIOLATION",
-    "readsValueAtRequest, no answer, '', VIOLATION"
-  })
-  void newLeaderMustReadAfterItsNoOp(
-      String store, String beforeNoOp, String afterNoOp, Outcome verdict) throws IOException {
-    open(store);
+  @Test
+  void followerThatWaitsForTheNextHeartbeatIsStaleIfThatHeartbeatWasDelayed() throws IOException {
+    open("followerAnswersReads");
+    s0.heartbeat();
+    List<Packet> heartbeat = delay(s0, s2);
+    assertThat(heartbeat).hasSize(1);
     submit(s0, adasSeat);
     talk(s0, s1);
     assertThat(answer(s0, adasSeat)).isEqualTo("Ada");
-    up.remove(s0);
-    elect(s1, 2, s2);
-    loseAll();
 
-    assertThat(ask(s1, bobsRead)).isEqualTo(beforeNoOp);
-    assertLogs("1:1 2:1", "1:1 2:1 3:2", "1:1");
-    settle(s1);
-    assertThat(answer(s1, bobsRead)).isEqualTo(afterNoOp);
-    assertThat(history.verdict()).isEqualTo(verdict);
+    // The variant answers at once, so the test holds the read back until the heartbeat arrives.
+    history.sent(bobsRead, "GET seat7");
+    deliver(heartbeat);
+    on(s2).request(bobsRead);
+
+    assertThat(answer(s2, bobsRead)).isEmpty();
+    assertThat(history.verdict()).isEqualTo(VIOLATION);
+    assertThat(up).map(ShopServer::term).containsOnly(1);
   }
 
   @ParameterizedTest

@@ -168,8 +168,6 @@ class Chapter13Test extends IngressShop {
     assertDoormanReads("", OK);
   }
 
-  // The problems, in their order
-
   @ParameterizedTest
   @CsvSource({
     "'', '', false, Ada",
@@ -193,6 +191,30 @@ class Chapter13Test extends IngressShop {
 
     assertThat(call(ingress, thirdKey, ADA).finish()).isEqualTo("done: " + guests);
     assertDoormanReads(guests, OK);
+  }
+
+  // The problems, in their order
+
+  @ParameterizedTest
+  @CsvSource({"fresh, AdaAda", "content, Ada"})
+  void retryPaysTwiceIfTheIngressDrawsAFreshKey(String key, String guests) throws IOException {
+    Ingress ingress = ingressThatMakesKeys(key);
+    OpenCall first = call(ingress, NO_KEY, ADA);
+    serve(first.nextAttempt());
+    assertThat(first.finishInSilence()).isEqualTo("unknown");
+
+    assertThat(call(ingress, NO_KEY, ADA).finish()).isEqualTo("done: " + guests);
+    assertDoormanReads(guests, OK);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"fresh, AdaAda, OK", "content, Ada, VIOLATION"})
+  void secondPurchaseIsSkippedIfTheKeyComesFromTheContent(
+      String key, String guests, Outcome verdict) throws IOException {
+    Ingress ingress = ingressThatMakesKeys(key);
+    assertThat(call(ingress, NO_KEY, ADA).finish()).isEqualTo("done: Ada");
+    assertThat(call(ingress, NO_KEY, ADA).finish()).isEqualTo("done: " + guests);
+    assertDoormanReads(guests, verdict);
   }
 
   @ParameterizedTest
@@ -238,6 +260,19 @@ class Chapter13Test extends IngressShop {
     return code.equals("plain")
         ? ingressOn(s0)
         : ingressOn(s0, ChangedSolution.named(RaftLesson.INGRESS, code));
+  }
+
+  /** Starts an ingress that makes a "fresh" key for each call, or one from its "content". */
+  private Ingress ingressThatMakesKeys(String kind) throws IOException {
+    String key =
+        kind.equals("fresh")
+            ? "\"order-\" + (17 + call.id())"
+            : "String.join(\" \", call.method(), call.key(), call.value())";
+    Edit makeKey =
+        new Edit(
+            "idle.isEmpty() ? new Session(outside.newClient(), 1) : idle.pop()",
+            "new Session(outside.clientOf(" + key + "), 1)");
+    return ingressOn(s0, ChangedSolution.with(RaftLesson.INGRESS, makeKey));
   }
 
   private static Implementation keepsSessionAfterUnknown(int increase) throws IOException {

@@ -46,6 +46,36 @@ class Chapter16Test {
       """;
 
   @Test
+  void returningNodeHelpsToCommitInANewSegmentBeforeItHasTheOldRecords() {
+    // The leader keeps 4 MiB in memory. A node that has missed less catches up in the old segment.
+    String largeSale = "append node2 " + "x".repeat(1 << 20) + "; deliver all\n";
+    // The leader waits until node1 has answered for a second. The old records are lost on the way.
+    String heartbeat =
+        "heartbeat node2; deliver node2 > node1; deliver node1 > node2; drop node2 > *\n";
+    String script =
+        "cluster node2 node1 node3; lead node2; crash node1\n"
+            + largeSale.repeat(6)
+            + "restart node1; deliver node1 <> raft; crash node3; append node2 Ada\n"
+            + heartbeat.repeat(16)
+            + """
+        heartbeat node2; deliver node2 > node1; deliver node1 > node2
+        deliver node2 <> raft; deliver node2 <> node1; timeout node2; deliver node2 <> raft
+        append node2 Bob; deliver node2 > node1; deliver node1 > node2
+        """
+            + "deliver all; heartbeat node2\n".repeat(20);
+    List<String> trace =
+        play(script).stream().map(line -> line.replaceAll("x{2,}", "old")).toList();
+
+    assertThat(trace)
+        .containsSubsequence(
+            "tells the client of Ada: LeadershipLost",
+            "leads with s2 from record 7",
+            "tells the client of Bob: applied at 8",
+            "node1 < node2  Records 1..6 of s1");
+    assertThat(trace).containsOnlyOnce("node1 < node2  Records 1..6 of s1");
+  }
+
+  @Test
   void adasRecordIsOnTwoReplicasAndBobsOnOne() {
     assertThat(play(SEGMENT_A + "state"))
         .contains(

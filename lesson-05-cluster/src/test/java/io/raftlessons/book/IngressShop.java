@@ -128,7 +128,7 @@ abstract class IngressShop extends StoreShop {
 
     @Override
     public int clientOf(String key) {
-      return Map.of("order-17", 9, "order-18", 10).get(key);
+      return Map.of("order-17", 9, "order-18", 10, ADA, 11).get(key);
     }
 
     @Override
