@@ -78,8 +78,8 @@ public interface Transport extends AutoCloseable {
 
   /**
    * Returns why this transport cannot reach a server that a new configuration gives this address;
-   * empty if it may reach the server. Must not connect or block. The caller logs the result as a
-   * warning.
+   * empty if it may reach the server. The raft loop logs the result as a warning, so this method
+   * must neither connect nor block.
    */
   default Optional<String> addressProblem(String id, String address) {
     return Optional.empty();

@@ -132,7 +132,9 @@ public final class ConfigLoader {
               .formatted(
                   origin,
                   setting.name(),
-                  setting.secret() ? "(not shown)" : Ascii.truncate(typed, MAX_SHOWN, "..."),
+                  setting.secret()
+                      ? "(not shown)"
+                      : Ascii.truncate(Setting.withoutPasswords(typed), MAX_SHOWN, "..."),
                   type.describe(),
                   AddressSettings.problem(setting, value).map(why -> " (" + why + ")").orElse("")));
     }

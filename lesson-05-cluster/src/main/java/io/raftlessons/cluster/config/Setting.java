@@ -1,5 +1,7 @@
 package io.raftlessons.cluster.config;
 
+import java.util.regex.Pattern;
+
 /**
  * A setting of the cluster. Immutable.
  *
@@ -17,6 +19,14 @@ public record Setting<T>(
     ValueType<T> type,
     String description,
     boolean secret) {
+  /** Matches the value of a JVM option such as -Dhttp.proxyPassword, up to the next option. */
+  private static final Pattern PASSWORD = Pattern.compile("(?is)(password=).*?(?= -|$)");
+
+  /** Returns a value for a message. The setting jvm-options is no secret, but can contain some. */
+  static String withoutPasswords(String value) {
+    return PASSWORD.matcher(value).replaceAll("$1(not shown)");
+  }
+
   public String flag() {
     return "--" + name;
   }

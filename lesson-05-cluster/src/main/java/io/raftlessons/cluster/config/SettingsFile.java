@@ -69,7 +69,7 @@ final class SettingsFile {
                         path,
                         key,
                         written.size(),
-                        setting.secret() ? "" : ": '" + value + "'"));
+                        setting.secret() ? "" : ": '" + Setting.withoutPasswords(value) + "'"));
               }
               values.put(setting, value);
             });

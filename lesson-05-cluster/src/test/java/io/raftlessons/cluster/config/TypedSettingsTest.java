@@ -139,6 +139,14 @@ class TypedSettingsTest {
   }
 
   @Test
+  void messagesAboutJvmOptionsHideTheirPasswords() throws IOException {
+    String line = "jvm-options = -Dhttp.proxyPassword=hidden -Da=b";
+    String shown = "-Dhttp.proxyPassword=(not shown) -Da=b";
+    assertThat(file(line + "\n" + line).warnings()).singleElement().asString().contains(shown);
+    assertThatThrownBy(() -> file(line + " noDash")).hasMessageContaining(shown);
+  }
+
+  @Test
   void repeatedKeyIsReportedWithTheValueThatCounts() throws IOException {
     ClusterConfig config =
         file(
