@@ -3,6 +3,7 @@ package io.raftlessons.course.submissions;
 import io.raftlessons.course.CommandFailedException;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.Section;
+import io.raftlessons.course.TextFile;
 import io.raftlessons.course.UsageException;
 import io.raftlessons.course.grading.Score;
 import io.raftlessons.course.grading.ScoreFiles;
@@ -167,7 +168,7 @@ public final class GradeFolder {
       }
       List<String> report = new ArrayList<>(List.of(sandbox.inWords()));
       report.addAll(text);
-      Files.write(directory.resolve("report.txt"), report);
+      TextFile.writeLines(directory.resolve("report.txt"), report);
       if (parts.showsOnlySeparateExercise()) {
         ScoreFiles.writePage(directory, text);
         out.println(name + ": " + text.get(0));
@@ -295,7 +296,7 @@ public final class GradeFolder {
       }
       csv.add(Csv.line(cells));
     }
-    Files.write(grades.resolve("grades.csv"), csv);
+    TextFile.writeLines(grades.resolve("grades.csv"), csv);
     writeLeaderboard();
   }
 
@@ -314,7 +315,7 @@ public final class GradeFolder {
       first.figures().keySet().forEach(name -> cells.add(score.figure(name)));
       csv.add(Csv.line(cells));
     }
-    Files.write(grades.resolve("leaderboard.csv"), csv);
+    TextFile.writeLines(grades.resolve("leaderboard.csv"), csv);
   }
 
   private void writeImports() throws IOException {

@@ -1,8 +1,8 @@
 package io.raftlessons.course.submissions;
 
 import io.raftlessons.course.Lesson;
+import io.raftlessons.course.TextFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -78,10 +78,10 @@ final class GradeImports {
   /** Writes the tables that contain at least one grade. */
   void write(Path directory) throws IOException {
     if (hasMoodle()) {
-      Files.write(directory.resolve("moodle.csv"), moodle);
+      TextFile.writeLines(directory.resolve("moodle.csv"), moodle);
     }
     if (canvas.size() > 2) {
-      Files.write(directory.resolve("canvas.csv"), canvas);
+      TextFile.writeLines(directory.resolve("canvas.csv"), canvas);
     }
   }
 
