@@ -120,7 +120,11 @@ class LeftOutServersTest {
     stopAll(released);
     recoverFirst();
     group.sent =
-        message -> message.hasStorageRefused() ? message.toBuilder().clearBody().build() : message;
+        message -> {
+          // Those versions neither send nor read an id, so only the terms keep the groups apart.
+          Envelope.Builder sent = released ? message.toBuilder().clearGroup() : message.toBuilder();
+          return (message.hasStorageRefused() ? sent.clearBody() : sent).build();
+        };
     group.kill("s1");
     group.start("s2");
     group.start("s3");
