@@ -38,6 +38,7 @@ function show(result) {
   paint(clock.running ? Math.max(clock.shown, result.time.now) : result.time.now);
   announce(from);
   if (focused !== document.body && !clock.running && (command || wasMarked || !focused.isConnected && !$('settings').contains(document.activeElement))) refocus(command);
+  else if (!focused.isConnected && document.activeElement === document.body) $('run').focus({preventScroll: true});
   if (inFrame) return;                                     // a frame may have no address and no storage
   if (linkTo(play) !== (location.hash || '#')) history.replaceState(null, '', linkTo(play));
   tabStorage.write({...play, running: clock.running});

@@ -124,6 +124,14 @@ class AccessibilityBrowserTest extends SiteInChromium {
   }
 
   @Test
+  void focusMovesToPauseWhenARunningPlayRemovesItsButton() {
+    open(page, "docs/play.html");
+    page.click("#fail");
+    page.press("#repair", "Enter");
+    assertThat(page.locator("#run")).isFocused();
+  }
+
+  @Test
   void eachRunAndEachErrorWhileTypingAreAnnounced() {
     open(page, ELECTION);
     Locator announcement = page.locator("#announcement");
