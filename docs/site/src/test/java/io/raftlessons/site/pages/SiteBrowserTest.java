@@ -135,7 +135,9 @@ class SiteBrowserTest extends SiteInChromium {
     assertThat(verdict()).hasText("Exercise 1.1 is not written yet.");
 
     click("Go to the method");
-    page.keyboard().type("step.role().na");
+    page.keyboard().type("step.role()");
+    page.keyboard().insertText("."); // as from dictation or an input method
+    page.keyboard().type("na");
     assertThat(page.locator(".CodeMirror-hint").first()).containsText("name()");
     page.keyboard().press("Enter");
     page.keyboard().type("; config.electionT");

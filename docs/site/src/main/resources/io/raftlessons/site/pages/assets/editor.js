@@ -45,7 +45,7 @@ class Editor {
     });
     Object.assign(this.view.getInputField(), {role: 'textbox', ariaMultiLine: 'true', tabIndex: 0});
     this.#letTabPass();
-    this.#takeInsertedTextAtOnce();
+    this.#takeInsertedTextAtOnce(completion);
     // In a low window, a result may have scrolled the editor out of view.
     this.view.on('keydown', () => $('editor').scrollIntoView({block: 'nearest'}));
     this.view.on('inputRead', (view, change) => completion.afterTyping(view, change.text.join('\n')));
@@ -71,13 +71,14 @@ class Editor {
   }
 
   /** Takes the text of dictation or an input method. CodeMirror would read it after a delay, and lose it if a key came first. */
-  #takeInsertedTextAtOnce() {
+  #takeInsertedTextAtOnce(completion) {
     // A phone's keyboard tracks the field, and expects the browser to insert the text.
     if (matchMedia('(pointer: coarse)').matches) return;
     this.view.getInputField().addEventListener('beforeinput', event => {
       if (event.inputType !== 'insertText' || event.isComposing || !event.data) return;
       event.preventDefault();
       this.view.replaceSelection(event.data, 'end', '+input');
+      completion.afterTyping(this.view, event.data);
     });
     this.view.on('keydown', (view, event) => {
       const {input} = view.display; // CodeMirror has no public method that ends a composition.
