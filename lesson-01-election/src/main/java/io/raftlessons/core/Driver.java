@@ -83,6 +83,7 @@ public final class Driver {
   private final Map<Class<? extends Effect>, Consumer<Effect>> handlers = new LinkedHashMap<>();
 
   private final SyncWatch watch;
+  private final GroupIdBarrier barrier;
 
   /**
    * When {@link #alarm} fires, in nanoseconds of the raft loop; {@code Long.MAX_VALUE} if it is not
@@ -126,6 +127,7 @@ public final class Driver {
           host.serverFailed(config.localId(), cause);
         };
     watch = new SyncWatch(config.localId(), "the Raft log", config.electionTimeoutNanos());
+    barrier = new GroupIdBarrier(core.group());
     on(RoleChanged.class, changed -> {});
   }
 
@@ -147,6 +149,14 @@ public final class Driver {
    */
   public <E extends Effect> void on(Class<E> kind, Consumer<E> handler) {
     handlers.put(kind, effect -> handler.accept(kind.cast(effect)));
+  }
+
+  /**
+   * Works like {@link #on} for effects that pass committed data to a state machine or a snapshot.
+   * These effects keep their order, and wait while the stable store has an outdated group id.
+   */
+  public <E extends Effect> void onCommittedData(Class<E> kind, Consumer<E> handler) {
+    on(kind, effect -> barrier.run(() -> handler.accept(effect)));
   }
 
   /**
@@ -280,6 +290,9 @@ public final class Driver {
       commit.remove(SaveHardState.class::isInstance);
     }
     commit.add(write);
+    if (write instanceof SaveHardState save) {
+      barrier.saving(save.state());
+    }
   }
 
   private boolean hasStore(Write write) {
@@ -343,6 +356,11 @@ public final class Driver {
         "synced",
         now -> {
           batch.messages().forEach(transport::send);
+          for (Write write : batch.writes()) {
+            if (write instanceof SaveHardState save) {
+              barrier.saved(save.state());
+            }
+          }
           return core.step(
               now, step -> stores.forEach(store -> store.persisted(step, batch.writes())));
         });

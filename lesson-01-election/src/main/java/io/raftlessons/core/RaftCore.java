@@ -157,6 +157,11 @@ public final class RaftCore {
     return config.localId();
   }
 
+  /** Returns the id of this server's group (lesson 3); 0 if the server has none. */
+  long group() {
+    return disk.getGroup();
+  }
+
   /** Returns the state of Figure 2 as canonical text: equal states produce equal text. */
   public String describe() {
     StringBuilder text = new StringBuilder(160);

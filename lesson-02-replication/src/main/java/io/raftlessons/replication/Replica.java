@@ -175,7 +175,7 @@ public final class Replica extends AbstractReplicationNode {
     driver.writes(LogWrite.class, new LogWriter(logStore), this::persisted);
     driver.on(RoleChanged.class, this::roleChanged);
     driver.on(LogEffect.Committed.class, committed -> calls.retryWaitingProposals());
-    driver.on(LogEffect.Apply.class, apply -> applier.apply(apply.entries()));
+    driver.onCommittedData(LogEffect.Apply.class, apply -> applier.apply(apply.entries()));
     driver.on(LogEffect.LoadLog.class, load -> io.execute(() -> load(logStore, load)));
     driver.on(ReadEffect.ReadReady.class, reads::ready);
     driver.on(ReadEffect.ReadFailed.class, reads::failed);
@@ -250,6 +250,11 @@ public final class Replica extends AbstractReplicationNode {
    */
   public <E extends Effect> void on(Class<E> kind, Consumer<E> handler) {
     driver.on(kind, handler);
+  }
+
+  /** Works like {@link #on}, with the order and the delay of {@link Driver#onCommittedData}. */
+  public <E extends Effect> void onCommittedData(Class<E> kind, Consumer<E> handler) {
+    driver.onCommittedData(kind, handler);
   }
 
   /**

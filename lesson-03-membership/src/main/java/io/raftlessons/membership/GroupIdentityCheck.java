@@ -48,8 +48,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class GroupIdentityCheck {
   /**
-   * The origin of an id that is chosen after the first commit, at an upgrade from a version without
-   * ids. Several leaders may each choose such an id, and the log does not show which one is final.
+   * The upper half of an id that a leader has chosen after the group's first commit, as happens
+   * when a version without ids is upgraded. Older commits do not prove that such an id is final.
    */
   private static final long NO_ORIGIN = 0;
 

@@ -83,8 +83,8 @@ final class SnapshotIo {
     this.replica = replica;
     this.snapshots = snapshots;
     replica.on(LoadChunk.class, load -> loop.execute(() -> load(load)));
-    replica.on(StoreChunk.class, chunk -> loop.execute(() -> store(chunk)));
-    replica.on(Restore.class, restore -> loop.execute(() -> restore(restore.meta())));
+    replica.onCommittedData(StoreChunk.class, chunk -> loop.execute(() -> store(chunk)));
+    replica.onCommittedData(Restore.class, restore -> loop.execute(() -> restore(restore.meta())));
     // A snapshot stays open while it is sent: the store may delete it, and chunks may get lost.
     published.onEnded(peer -> loop.execute(() -> closeReading(peer)));
     replica.onStop(why -> loop.execute(this::close));

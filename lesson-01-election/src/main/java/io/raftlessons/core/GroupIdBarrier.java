@@ -1,0 +1,61 @@
+package io.raftlessons.core;
+
+import io.raftlessons.wire.HardState;
+import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delays work while the stable store has a group id that this server has replaced.
+ *
+ * <p>After a restart, a server takes a snapshot on its disk as proof that its stored id is final
+ * (lessons 3 and 4). Snapshots are written independently of the hard state. If a crash left a new
+ * snapshot beside the outdated id, the server would refuse its own group for ever.
+ *
+ * <p>All methods run on the raft loop.
+ */
+final class GroupIdBarrier {
+  /**
+   * The delayed work, oldest first: the entries that a state machine may get at once, and one chunk
+   * or restore for each snapshot that a leader has offered.
+   */
+  private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+
+  /** The id in the newest hard state; 0 if this server has no id. */
+  private long group;
+
+  /** The newest hard state while the stable store may have an outdated id; otherwise null. */
+  private @Nullable HardState awaited;
+
+  GroupIdBarrier(long storedGroup) {
+    group = storedGroup;
+  }
+
+  /** Notes that a hard state is on its way to the disk. */
+  void saving(HardState state) {
+    boolean replacesId = group != 0 && state.getGroup() != group;
+    // The driver may drop an awaited hard state in favor of a newer one.
+    if (replacesId || awaited != null) {
+      awaited = state;
+    }
+    group = state.getGroup();
+  }
+
+  /** Notes that a hard state is durable, and runs the work that has waited for that state. */
+  void saved(HardState state) {
+    if (state.equals(awaited)) {
+      awaited = null;
+      while (!waiting.isEmpty()) {
+        waiting.remove().run();
+      }
+    }
+  }
+
+  /** Runs work at once, or as soon as the stable store has no outdated id. */
+  void run(Runnable work) {
+    if (awaited == null) {
+      work.run();
+    } else {
+      waiting.add(work);
+    }
+  }
+}
