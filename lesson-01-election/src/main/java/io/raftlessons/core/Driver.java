@@ -153,7 +153,7 @@ public final class Driver {
 
   /**
    * Works like {@link #on} for effects that pass committed data to a state machine or a snapshot.
-   * These effects keep their order, and wait while the stable store has an outdated group id.
+   * Committed data keeps its order, and waits until the stable store has this server's group id.
    */
   public <E extends Effect> void onCommittedData(Class<E> kind, Consumer<E> handler) {
     on(kind, effect -> barrier.run(() -> handler.accept(effect)));

@@ -5,25 +5,26 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delays work while the stable store has a group id that this server has replaced.
+ * Delays work until the stable store has this server's group id.
  *
- * <p>After a restart, a server takes a snapshot on its disk as proof that its stored id is final
+ * <p>After a restart, a server treats a snapshot on its disk as proof that its stored id is final
  * (lessons 3 and 4). Snapshots are written independently of the hard state. If a crash left a new
- * snapshot beside the outdated id, the server would refuse its own group for ever.
+ * snapshot beside an outdated id, the server would refuse its own group for ever. With a snapshot
+ * but no id, the server could win an election and choose a second id for its group.
  *
  * <p>All methods run on the raft loop.
  */
 final class GroupIdBarrier {
   /**
-   * The delayed work, oldest first: the entries that a state machine may get at once, and one chunk
-   * or restore for each snapshot that a leader has offered.
+   * The delayed work, oldest first: the entries that a state machine may get at one time, and one
+   * chunk or restore for each snapshot that a leader has offered.
    */
   private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
 
   /** The id in the newest hard state; 0 if this server has no id. */
   private long group;
 
-  /** The newest hard state while the stable store may have an outdated id; otherwise null. */
+  /** The newest hard state while the stable store may lack the current id; otherwise null. */
   private @Nullable HardState awaited;
 
   GroupIdBarrier(long storedGroup) {
@@ -32,9 +33,8 @@ final class GroupIdBarrier {
 
   /** Notes that a hard state is on its way to the disk. */
   void saving(HardState state) {
-    boolean replacesId = group != 0 && state.getGroup() != group;
     // The driver may drop an awaited hard state in favor of a newer one.
-    if (replacesId || awaited != null) {
+    if (state.getGroup() != group || awaited != null) {
       awaited = state;
     }
     group = state.getGroup();
@@ -50,7 +50,7 @@ final class GroupIdBarrier {
     }
   }
 
-  /** Runs work at once, or as soon as the stable store has no outdated id. */
+  /** Runs work at once, or as soon as the stable store has the current id. */
   void run(Runnable work) {
     if (awaited == null) {
       work.run();

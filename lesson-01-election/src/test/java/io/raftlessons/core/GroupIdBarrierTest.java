@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class GroupIdBarrierTest {
-  private final GroupIdBarrier barrier = new GroupIdBarrier(0);
+  private final GroupIdBarrier barrier = new GroupIdBarrier(7);
   private final List<String> done = new ArrayList<>();
 
   private HardState saving(long term, long group) {
@@ -18,8 +18,7 @@ class GroupIdBarrierTest {
   }
 
   @Test
-  void firstIdAndLaterTermsDelayNoWork() {
-    saving(1, 7);
+  void newTermWithTheStoredIdDelaysNoWork() {
     saving(2, 7);
     barrier.run(() -> done.add("apply"));
 
@@ -41,8 +40,7 @@ class GroupIdBarrierTest {
   }
 
   @Test
-  void workRunsIfOnlyNewerHardStateWithTheReplacingIdIsSaved() {
-    saving(1, 7);
+  void workRunsWhenNewerHardStateIsSavedInsteadOfTheAwaitedOne() {
     saving(2, 8);
     barrier.run(() -> done.add("apply"));
 

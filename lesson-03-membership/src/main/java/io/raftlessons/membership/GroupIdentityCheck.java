@@ -49,7 +49,8 @@ import org.jspecify.annotations.Nullable;
 final class GroupIdentityCheck {
   /**
    * The upper half of an id that a leader has chosen after the group's first commit, as happens
-   * when a version without ids is upgraded. Older commits do not prove that such an id is final.
+   * when a version without ids is upgraded. A commit from before the leader's choice does not prove
+   * that the id is final.
    */
   private static final long NO_ORIGIN = 0;
 

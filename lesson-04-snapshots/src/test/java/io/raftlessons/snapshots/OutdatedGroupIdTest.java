@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Tests the return of a server, s1, that crashed while its group formed. The others have committed
- * with another group id, and s1 takes long to save that id.
+ * with a group id that s1 lacks, and s1 takes long to save that id.
  */
 class OutdatedGroupIdTest {
   private static final List<String> VOTERS = List.of("s1", "s2", "s3");
@@ -85,8 +85,10 @@ class OutdatedGroupIdTest {
     group.write(6, 6);
     group.run(3_000);
     assertThat(group.leader().refusedMembers()).isEmpty();
-    assertThat(group.text("s1")).endsWith("command 6\n").isEqualTo(group.text("s2"));
-    assertThat(storedId("s1")).isEqualTo(storedId("s2"));
+    for (String id : VOTERS) {
+      assertThat(group.text(id)).as(id).endsWith("command 6\n").isEqualTo(group.text("s1"));
+      assertThat(storedId(id)).as(id).isEqualTo(storedId("s1"));
+    }
   }
 
   @Test
@@ -111,6 +113,29 @@ class OutdatedGroupIdTest {
     assertThat(attempt).isDone();
 
     crashAndRestart();
+
+    assertCatchesUp();
+  }
+
+  /** With a snapshot but no id, s1 could win an election and choose a second id for its group. */
+  @Test
+  void serverThatCrashesBeforeItHasSavedItsFirstIdDoesNotSplitItsGroup() throws IOException {
+    commitWithoutS1AfterLosing(message -> true);
+    group.run(2_000);
+    String leader = group.leader().id();
+    group.await(group.leader().snapshot());
+    group.lost = message -> message.getAppendEntries().getEntriesCount() > 0;
+    returnWithHungDisk();
+    assertThat(storedId("s1")).isZero();
+
+    group.kill(leader);
+    group.run(10);
+    crashAndRestart();
+    group.lost = message -> message.hasPreVote() && !message.getFrom().equals("s1");
+    group.run(1_000);
+    group.lost = message -> false;
+    group.start(leader);
+    group.run(2_000);
 
     assertCatchesUp();
   }
