@@ -153,7 +153,7 @@ public final class Driver {
 
   /**
    * Works like {@link #on} for effects that pass committed data to a state machine or a snapshot.
-   * Committed data keeps its order, and waits until the stable store has this server's group id.
+   * The driver calls such handlers in order, and only after this server's group id is on disk.
    */
   public <E extends Effect> void onCommittedData(Class<E> kind, Consumer<E> handler) {
     on(kind, effect -> barrier.run(() -> handler.accept(effect)));

@@ -21,7 +21,7 @@ final class GroupIdBarrier {
    */
   private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
 
-  /** The id in the newest hard state; 0 if this server has no id. */
+  /** The group id in the newest hard state; 0 if this server knows no group yet. */
   private long group;
 
   /** The newest hard state while the stable store may lack the current id; otherwise null. */
@@ -33,7 +33,7 @@ final class GroupIdBarrier {
 
   /** Notes that a hard state is on its way to the disk. */
   void saving(HardState state) {
-    // The driver may drop an awaited hard state in favor of a newer one.
+    // On a slow disk, the driver skips older hard states, so only the newest is sure to be saved.
     if (state.getGroup() != group || awaited != null) {
       awaited = state;
     }

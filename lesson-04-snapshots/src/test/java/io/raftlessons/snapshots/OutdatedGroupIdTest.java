@@ -32,7 +32,7 @@ class OutdatedGroupIdTest {
     }
   }
 
-  /** Lets s1 crash as the first leader, before another server has heard its id. */
+  /** Lets s1 crash as the first leader, before another server has received the group id. */
   private void commitWithoutFirstLeader() throws IOException {
     commitWithoutS1AfterLosing(
         message ->
@@ -41,7 +41,7 @@ class OutdatedGroupIdTest {
     assertThat(storedId("s1")).isNotZero().isNotEqualTo(storedId("s2"));
   }
 
-  /** Leaves s1 with no-ops that the others commit, and with the id of a leader that has failed. */
+  /** Crashes s1 before the first commit, and writes an outdated group id into its store. */
   private void commitWithoutServerThatHasOnlyNoOps() throws IOException {
     commitWithoutS1AfterLosing(Envelope::hasAppendEntriesReply);
     ManualCluster.Stores stores = group.stores("s1");
