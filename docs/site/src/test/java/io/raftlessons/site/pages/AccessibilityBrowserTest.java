@@ -28,6 +28,14 @@ class AccessibilityBrowserTest extends SiteInChromium {
         return violations.flatMap(({id, nodes}) => nodes.map(node => `${id}: ${node.target}`));
       }""";
 
+  /** Makes the editor narrower, and waits until its own observer has seen the new size. */
+  private static final String RESIZE_EDITOR =
+      """
+      () => new Promise(resolve => {
+        $('editor').style.width = `${$('editor').offsetWidth - 10}px`;
+        new ResizeObserver(() => resolve()).observe($('editor'));
+      })""";
+
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -113,14 +121,38 @@ class AccessibilityBrowserTest extends SiteInChromium {
   void keyDirectlyAfterAnInputMethodKeepsTheComposedText() {
     open(page, ELECTION);
     write("// ");
-    JsonObject composition = new JsonObject();
-    composition.addProperty("text", "ni");
-    composition.addProperty("selectionStart", 2);
-    composition.addProperty("selectionEnd", 2);
-    context.newCDPSession(page).send("Input.imeSetComposition", composition);
+    compose("ni");
     page.keyboard().insertText("你");
     page.keyboard().type("ab");
     assertThat(editorText()).isEqualTo("// 你ab");
+  }
+
+  @Test
+  void resizedEditorKeepsTheTextOfAnInputMethod() {
+    open(page, ELECTION);
+    write("// ");
+    compose("ni");
+    page.evaluate(RESIZE_EDITOR);
+    assertThat(page.locator("#editor [role=textbox]").textContent()).contains("// ni");
+
+    page.keyboard().insertText("你");
+    page.evaluate(RESIZE_EDITOR);
+    page.keyboard().type("ab");
+    assertThat(editorText()).isEqualTo("// 你ab");
+  }
+
+  @Test
+  void markOfAnErrorKeepsTheTextOfAnInputMethod() {
+    open(page, ELECTION);
+    write("class MyRaft { int x = ; } // ");
+    page.waitForSelector(".error-text");
+    compose("ni");
+    page.evaluate("workbench.check()");
+    assertThat(page.locator("#editor [role=textbox]").textContent()).contains("// ni");
+
+    page.keyboard().insertText("你");
+    page.keyboard().type("ab");
+    assertThat(editorText()).endsWith("// 你ab");
   }
 
   @Test
@@ -180,6 +212,15 @@ class AccessibilityBrowserTest extends SiteInChromium {
     click("Stop the animation");
     page.navigate((String) page.locator(".hero img").evaluate("picture => picture.src"));
     assertThat(page.evaluate("document.getAnimations().length")).isEqualTo(0);
+  }
+
+  /** Types text that an input method has not yet replaced by its final characters. */
+  private void compose(String text) {
+    JsonObject composition = new JsonObject();
+    composition.addProperty("text", text);
+    composition.addProperty("selectionStart", text.length());
+    composition.addProperty("selectionEnd", text.length());
+    context.newCDPSession(page).send("Input.imeSetComposition", composition);
   }
 
   private void assertPassesAxeInBothThemesAndWidths() {

@@ -5,8 +5,14 @@ class Editor {
   /** The code that browsers report for a key that an input method handles. */
   static INPUT_METHOD_KEY_CODE = 229;
 
+  /** The time after which a postponed redraw is tried again. */
+  static REDRAW_RETRY_MILLIS = 100;
+
   /** @type {WorkFile} the file that the editor shows */
   file;
+
+  /** @type {CompilerError[]} the errors of the latest check */
+  #errors = [];
 
   /** The functions that remove the marks of the present errors. */
   #erasers = [];
@@ -55,7 +61,7 @@ class Editor {
       element.style.textIndent = `-${hanging}ch`;
       element.style.paddingLeft = `calc(${hanging}ch + 4px)`;
     });
-    new ResizeObserver(() => this.view.refresh()).observe($('editor'));
+    new ResizeObserver(() => this.#afterComposition(() => this.view.refresh())).observe($('editor'));
     fill($('file-tabs'), files.map(file => button(file.title, () => this.show(file), 'quiet')));
     this.show(files[0]);
   }
@@ -85,6 +91,18 @@ class Editor {
       if (!input.composing?.done || event.keyCode === Editor.INPUT_METHOD_KEY_CODE) return;
       input.forceCompositionEnd();
     });
+  }
+
+  /**
+   * Redraws lines as soon as CodeMirror has read the text of an input method. Until then, that text is only in the page,
+   * and a redraw would erase it.
+   * @param {() => void} redraw
+   */
+  #afterComposition(redraw) {
+    const {composing, readDOMTimeout} = this.view.display.input; // CodeMirror has no public method for this state.
+    const hasUnreadText = (composing && !composing.done) || readDOMTimeout !== null;
+    if (hasUnreadText) setTimeout(() => this.#afterComposition(redraw), Editor.REDRAW_RETRY_MILLIS);
+    else redraw();
   }
 
   /** @param {string} name a path or only the name of a file */
@@ -133,8 +151,16 @@ class Editor {
 
   /** @param {CompilerError[]} errors the errors of the present texts */
   showErrors(errors) {
+    this.#errors = errors;
+    this.#afterComposition(() => this.#markErrors());
+    const before = $('errors').textContent;
+    fill($('errors'), errors.map(error => this.errorItem(error)));
+    if (errors.length && $('errors').textContent !== before) announce(`Error 1 of ${errors.length}: ${$('errors').firstChild.textContent}`);
+  }
+
+  #markErrors() {
     this.#erasers.splice(0).forEach(erase => erase());
-    for (const error of errors) {
+    for (const error of this.#errors) {
       const doc = this.fileNamed(error.file)?.doc;
       if (!doc || error.line < 1 || error.line > doc.lineCount()) continue;
       const line = doc.addLineClass(error.line - 1, 'wrap', 'error-line');
@@ -147,9 +173,6 @@ class Editor {
         doc.removeLineClass(line, 'wrap', 'error-line');
       });
     }
-    const before = $('errors').textContent;
-    fill($('errors'), errors.map(error => this.errorItem(error)));
-    if (errors.length && $('errors').textContent !== before) announce(`Error 1 of ${errors.length}: ${$('errors').firstChild.textContent}`);
   }
 
   /** @param {CompilerError} error */
