@@ -6,11 +6,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -27,11 +30,9 @@ final class SubmissionFolder {
   private static final Pattern MOODLE =
       Pattern.compile("(?<name>.+)_(?<id>\\d+)_assignsubmission_(?:file|onlinetext)(?:_.*)?");
 
-  /**
-   * Matches the name of a hidden file, and of the temporary files of Word and Emacs. A name such as
-   * {@code . Sari} is not hidden: a student with only one name has a dot as first name in Moodle.
-   */
-  private static final Pattern HIDDEN = Pattern.compile("(?s)\\.(?!\\.* ).*|~\\$.*|#.*#");
+  /** Matches the name of a hidden file, and of the temporary files of Word and Emacs. */
+  private static final Predicate<String> IS_HIDDEN =
+      Pattern.compile("(?s)\\..*|~\\$.*|#.*#").asMatchPredicate();
 
   /** The files of the grader, which lie beside the directories of the submissions' reports. */
   private static final List<String> TABLES =
@@ -60,16 +61,22 @@ final class SubmissionFolder {
     List<Entry> entries = new ArrayList<>();
     Map<String, Entry> ofMoodle = new LinkedHashMap<>();
     CanvasFiles ofCanvas = new CanvasFiles(roster);
-    try (Stream<Path> files = Files.list(folder)) {
-      for (Path file : files.filter(each -> !isIgnored(each)).sorted().toList()) {
-        String name = FileNames.of(file);
-        Matcher moodle = MOODLE.matcher(name);
-        if (moodle.matches()) {
+    List<Path> files;
+    try (Stream<Path> listed = Files.list(folder)) {
+      files = listed.filter(each -> !DesktopFiles.matches(each)).sorted().toList();
+    }
+    Map<String, String> students = moodleNamesById(files);
+    for (Path file : files) {
+      String name = FileNames.of(file);
+      boolean isVisible = !IS_HIDDEN.test(name);
+      Matcher moodle = MOODLE.matcher(name);
+      if (moodle.matches()) {
+        if (isVisible || moodle.group("name").equals(students.get(moodle.group("id")))) {
           Entry entry = moodleEntry(moodle.group("name"), moodle.group("id"));
           ofMoodle.computeIfAbsent(entry.name(), first -> entry).files().add(file);
-        } else if (!ofCanvas.add(file)) {
-          entries.add(new Entry(name, List.of(file), Map.of()));
         }
+      } else if (isVisible && !ofCanvas.add(file)) {
+        entries.add(new Entry(name, List.of(file), Map.of()));
       }
     }
     entries.addAll(ofMoodle.values());
@@ -78,8 +85,22 @@ final class SubmissionFolder {
     return withUniqueNames(entries);
   }
 
-  private static boolean isIgnored(Path file) {
-    return DesktopFiles.matches(file) || HIDDEN.matcher(FileNames.of(file)).matches();
+  /**
+   * Returns the name of each student of Moodle. Such a name can look hidden, because a student with
+   * only one name has a dot as first name. An editor's temporary file has the same id, but a prefix
+   * in front of the name. So a visible name wins, and otherwise the shortest one.
+   */
+  private static Map<String, String> moodleNamesById(List<Path> files) {
+    Comparator<String> order = Comparator.comparing(IS_HIDDEN::test);
+    BinaryOperator<String> better = BinaryOperator.minBy(order.thenComparingInt(String::length));
+    Map<String, String> names = new HashMap<>();
+    for (Path file : files) {
+      Matcher moodle = MOODLE.matcher(FileNames.of(file));
+      if (moodle.matches()) {
+        names.merge(moodle.group("id"), moodle.group("name"), better);
+      }
+    }
+    return names;
   }
 
   private static Entry moodleEntry(String name, String id) {

@@ -164,6 +164,14 @@ class SubmissionFolderTest {
         .containsExactlyInAnyOrder("Ann_12", "bob_1234", "eve.zip");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {". Sari", ".Sari", "~$ari"})
+  void studentOfMoodleWhoseNameLooksHiddenHasOneSubmission(String student) throws IOException {
+    String name = student + "_3_assignsubmission_file_work.zip";
+    submit(name, "." + name + ".swp", ". notes");
+    assertThat(submissions()).extracting(Entry::name).containsExactly(student + "_3");
+  }
+
   /** In any locale, at least one of these names has the wrong character set. */
   @ParameterizedTest
   @ValueSource(strings = {"Jos%C3%A9%20+.zip", "Jos%E9%20+.zip"})
