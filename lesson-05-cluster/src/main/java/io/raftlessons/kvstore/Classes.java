@@ -38,8 +38,11 @@ final class Classes {
   /** The kinds of the optional chapters. Each has a package of its own, with a starter in it. */
   private static final List<String> OPTIONAL = List.of("Network", "Storage", "SnapshotFile");
 
-  /** The message of the exception that the constructor of a starter throws. */
-  private static final String UNWRITTEN = "not written yet";
+  /**
+   * The message of the exception that the constructor of a starter throws, as a class file stores
+   * it. The two bytes in front are its length, so a longer text with these words does not match.
+   */
+  private static final String UNWRITTEN = "\0\17not written yet";
 
   private final Map<String, Class<?>> byKind = new LinkedHashMap<>();
 

@@ -55,6 +55,10 @@ class ByHandTest {
   private static final Path OUR_INGRESS =
       Path.of("src/main/java/io/raftlessons/emptypage/lesson5/PlainIngress.java");
 
+  private static final Path OUR_STORAGE =
+      Path.of(
+          "../lesson-02-replication/src/main/java/io/raftlessons/emptypage/storage/PlainStorage.java");
+
   private static final Path STARTER_OF_STORAGE =
       Path.of(
           "../lesson-02-replication/src/exercise/java/io/raftlessons/emptypage/storage/MyStorage.java");
@@ -259,6 +263,26 @@ class ByHandTest {
     java("run", "0");
     await().atMost(PATIENCE).untilAsserted(() -> assertThat(output()).contains("Its classes are"));
     assertThat(output()).contains("PlainStorage, PlainSnapshotFile, PlainStore, MyIngress");
+  }
+
+  @Test
+  void mineAllRunsAFinishedClassWhoseTextContainsTheMessageOfTheStarter() throws Exception {
+    String finished =
+        Files.readString(OUR_STORAGE)
+            .replace("PlainStorage", "MyStorage")
+            .replace(
+                "implements Storage {",
+                "implements Storage { String note = \"compaction is not written yet\";");
+    compile(Files.writeString(data.resolve("MyStorage.java"), finished));
+    mine = "all";
+    hasOwnClasses = true;
+    EmbeddedS3 s3 = startWithOldData(VERSION_0_11, "bucket");
+    try (s3) {
+      assertThat(java("join", "4").waitFor()).isZero();
+      java("run", "4");
+      await().atMost(PATIENCE).untilAsserted(() -> assertThat(output()).contains("Its classes"));
+      assertThat(output()).contains("PlainNetwork, MyStorage");
+    }
   }
 
   @Test
