@@ -442,6 +442,27 @@ class SequencerTest {
   }
 
   @Test
+  void newVoterWhoseFirstAnswerIsLateDoesNotWaitForThirtySeconds() {
+    nodes.remove("c");
+    Chain before = new Chain(1, List.of(segment("z", 1, "a", "a", "b")));
+    Sequencer writer =
+        TestedLog.SEQUENCER.create(
+            LogConfig.defaults(), 0, "s1", before, 1, List.of(), () -> nodes);
+    writer.lead(segment("s1", 1, "a", "a", "b"), 0);
+    nodes.add("c");
+    writer.send(step);
+    for (long millis = 400; millis <= 2_000; millis += 100) {
+      step.now = millis * 1_000_000;
+      long sentAt = millis == 400 ? 0 : step.now;
+      for (String node : nodes) {
+        writer.onStored(step, node, diskOf(node), stored(Stored.State.OPEN, 1, sentAt));
+      }
+      writer.send(step);
+      assertThat(writer.mustBeReplaced(step.now)).as(millis + " ms").isEqualTo(millis >= 1_400);
+    }
+  }
+
+  @Test
   void segmentIsReplacedAtOnceIfANodeWithACopyWasRemoved() {
     assertThat(sequencer.mustBeReplaced(step.now)).isFalse();
     nodes.remove("c");
