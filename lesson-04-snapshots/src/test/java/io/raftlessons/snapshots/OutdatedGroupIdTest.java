@@ -62,14 +62,18 @@ class OutdatedGroupIdTest {
   }
 
   private void returnWithHungDisk() throws IOException {
+    returnWithHungDisk(2_000);
+  }
+
+  private void returnWithHungDisk(int millis) throws IOException {
     group.start("s1");
     group.hungDisks.add("s1");
-    runWithWorkingSnapshotStore();
+    runWithWorkingSnapshotStore(millis);
     assertThat(group.raft("s1").status().leader()).isEqualTo(group.leader().id());
   }
 
-  private void runWithWorkingSnapshotStore() {
-    for (int millis = 0; millis < 2_000; millis++) {
+  private void runWithWorkingSnapshotStore(int millis) {
+    for (int i = 0; i < millis; i++) {
       group.run(1);
       group.host("s1").loop("snapshot").run();
     }
@@ -109,7 +113,7 @@ class OutdatedGroupIdTest {
     returnWithHungDisk();
     assertThat(group.raft("s1").indexes().commitIndex()).isGreaterThanOrEqualTo(FIRST_NO_OP);
     CompletableFuture<SnapshotMeta> attempt = group.raft("s1").snapshot();
-    runWithWorkingSnapshotStore();
+    runWithWorkingSnapshotStore(2_000);
     assertThat(attempt).isDone();
 
     crashAndRestart();
@@ -124,9 +128,11 @@ class OutdatedGroupIdTest {
     group.run(2_000);
     String leader = group.leader().id();
     group.await(group.leader().snapshot());
-    group.lost =
-        message -> message.getTo().equals("s1") && message.getAppendEntries().getEntriesCount() > 0;
-    returnWithHungDisk();
+    // A follower with an entry after the snapshot would refuse to vote for s1. The loss is short,
+    // because a leader gives way if its entries reach nobody.
+    group.lost = message -> message.getAppendEntries().getEntriesCount() > 0;
+    returnWithHungDisk(300);
+    assertThat(group.chunks).isPositive();
     assertThat(storedId("s1")).isZero();
 
     group.kill(leader);
