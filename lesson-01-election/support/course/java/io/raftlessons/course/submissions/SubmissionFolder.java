@@ -12,7 +12,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -88,18 +87,16 @@ final class SubmissionFolder {
   /**
    * Returns the name of each student of Moodle. Such a name can look hidden, because a student with
    * only one name has a dot as first name. An editor's temporary file has the same id, but a prefix
-   * in front of the name. So a visible name wins, and otherwise the shortest one.
+   * in front of the name. So the name of a visible file wins, and otherwise the shortest name.
    */
   private static Map<String, String> moodleNamesById(List<Path> files) {
-    Comparator<String> order = Comparator.comparing(IS_HIDDEN::test);
-    BinaryOperator<String> better = BinaryOperator.minBy(order.thenComparingInt(String::length));
+    Comparator<Matcher> visibleFirst = Comparator.comparing(file -> IS_HIDDEN.test(file.group()));
     Map<String, String> names = new HashMap<>();
-    for (Path file : files) {
-      Matcher moodle = MOODLE.matcher(FileNames.of(file));
-      if (moodle.matches()) {
-        names.merge(moodle.group("id"), moodle.group("name"), better);
-      }
-    }
+    files.stream()
+        .map(file -> MOODLE.matcher(FileNames.of(file)))
+        .filter(Matcher::matches)
+        .sorted(visibleFirst.thenComparingInt(file -> file.group("name").length()))
+        .forEachOrdered(file -> names.putIfAbsent(file.group("id"), file.group("name")));
     return names;
   }
 

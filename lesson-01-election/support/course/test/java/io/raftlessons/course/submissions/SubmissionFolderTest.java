@@ -168,7 +168,7 @@ class SubmissionFolderTest {
   @ValueSource(strings = {". Sari", ".Sari", "~$ari"})
   void studentOfMoodleWhoseNameLooksHiddenHasOneSubmission(String student) throws IOException {
     String name = student + "_3_assignsubmission_file_work.zip";
-    submit(name, "." + name + ".swp", ". notes");
+    submit(name, "." + name + ".swp", "#" + name + "#", ". notes");
     assertThat(submissions()).extracting(Entry::name).containsExactly(student + "_3");
   }
 
