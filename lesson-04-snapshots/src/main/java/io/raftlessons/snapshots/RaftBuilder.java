@@ -141,7 +141,7 @@ public final class RaftBuilder {
    * Runs the state machine, callbacks and observers on the raft loop. They must never block. {@link
    * RealHost#direct} has the rules and the limit.
    *
-   * @deprecated Omit this call. The default threads are at least as fast, and a slow state machine
+   * @deprecated Omit this call. The default threads are about as fast, and a slow state machine
    *     does not cost them the leadership.
    */
   @Deprecated(since = "0.7")

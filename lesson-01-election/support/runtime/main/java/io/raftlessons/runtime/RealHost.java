@@ -114,8 +114,8 @@ public final class RealHost implements Host, AutoCloseable {
    * </ul>
    *
    * @param name the beginning of the names of its threads
-   * @deprecated Use {@link #RealHost(String, Transport)}. Its threads are at least as fast, and a
-   *     slow state machine does not cost them the leadership.
+   * @deprecated Use {@link #RealHost(String, Transport)}. Its threads are about as fast, and a slow
+   *     state machine does not cost them the leadership.
    */
   @Deprecated(since = "0.7")
   public static RealHost direct(String name, Transport transport) {
