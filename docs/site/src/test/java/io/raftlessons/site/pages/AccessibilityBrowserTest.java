@@ -28,7 +28,7 @@ class AccessibilityBrowserTest extends SiteInChromium {
         return violations.flatMap(({id, nodes}) => nodes.map(node => `${id}: ${node.target}`));
       }""";
 
-  /** Makes the editor narrower, and waits until its own observer has seen the new size. */
+  /** Makes the editor narrower, and waits until the browser has reported the new size. */
   private static final String RESIZE_EDITOR =
       """
       () => new Promise(resolve => {
@@ -153,6 +153,16 @@ class AccessibilityBrowserTest extends SiteInChromium {
     page.keyboard().insertText("你");
     page.keyboard().type("ab");
     assertThat(editorText()).endsWith("// 你ab");
+  }
+
+  @Test
+  void errorFoundDuringACompositionIsMarkedWhenTheCompositionIsCancelled() {
+    open(page, ELECTION);
+    write("class MyRaft { int x = ; } // ");
+    compose("ni");
+    page.waitForSelector("#errors li");
+    compose("");
+    assertThat(page.locator(".error-text").first()).isVisible();
   }
 
   @Test
