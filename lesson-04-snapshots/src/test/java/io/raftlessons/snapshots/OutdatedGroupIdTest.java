@@ -128,8 +128,8 @@ class OutdatedGroupIdTest {
     group.run(2_000);
     String leader = group.leader().id();
     group.await(group.leader().snapshot());
-    // A follower with an entry after the snapshot would refuse to vote for s1. The loss is short,
-    // because a leader gives way if its entries reach nobody.
+    // No follower may get an entry after the snapshot, or it would refuse to vote for s1. Entries
+    // are lost for only 300 ms, because the leader would step down after a longer loss.
     group.lost = message -> message.getAppendEntries().getEntriesCount() > 0;
     returnWithHungDisk(300);
     assertThat(group.chunks).isPositive();

@@ -39,8 +39,8 @@ final class Classes {
   private static final List<String> OPTIONAL = List.of("Network", "Storage", "SnapshotFile");
 
   /**
-   * The message of the exception that the constructor of a starter throws, as a class file stores
-   * it. The two bytes in front are its length, so a longer text with these words does not match.
+   * The message that the constructor of a starter throws. A class file stores a string behind two
+   * bytes with its length, here 15 (octal 17). These bytes keep a longer string from matching.
    */
   private static final String UNWRITTEN = "\0\17not written yet";
 

@@ -85,9 +85,12 @@ final class SubmissionFolder {
   }
 
   /**
-   * Returns the name of each student of Moodle. Such a name can look hidden, because a student with
-   * only one name has a dot as first name. An editor's temporary file has the same id, but a prefix
-   * in front of the name. So the name of a visible file wins, and otherwise the shortest name.
+   * Returns the students' names in a download from Moodle, by their ids. A real name can look
+   * hidden: Moodle writes {@code . Sari} for a student who has no first name.
+   *
+   * <p>An editor's temporary file repeats the id with a longer name, such as {@code .Ann_12...} for
+   * {@code Ann_12...}. If an id has several names, this method prefers that of a visible file, and
+   * then the shortest one.
    */
   private static Map<String, String> moodleNamesById(List<Path> files) {
     Comparator<Matcher> visibleFirst = Comparator.comparing(file -> IS_HIDDEN.test(file.group()));
