@@ -5,7 +5,7 @@ import java.util.List;
 /** Selects the releases from which the tests with one process for each node upgrade. */
 public final class UpgradeOrigins {
   /** The number of releases before the last one from which the manual promises an upgrade. */
-  private static final int PROMISED = 5;
+  private static final int PROMISED = 6;
 
   private UpgradeOrigins() {}
 
