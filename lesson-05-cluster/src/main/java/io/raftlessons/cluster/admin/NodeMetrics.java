@@ -147,7 +147,7 @@ public final class NodeMetrics implements AutoCloseable {
     for (AttemptQueue.Lack lack : AttemptQueue.Lack.values()) {
       gauge(
           "raft.service.waiting.attempts",
-          "attempts of this node that wait for a slot, a connection or memory",
+          "attempts of this node that wait for a slot, a connection, memory or files",
           () -> node.waitingAttempts(lack),
           "reason",
           lack.name().toLowerCase(Locale.ROOT));

@@ -131,7 +131,7 @@ public final class NodeBuilder {
             division, setup.partitions().limits(), setup.services(), setup.suspensions());
     capacity = watchCapacity();
     requireRoom(capacity, files);
-    attemptQueue = new AttemptQueue(host.loop("services"), setup.attempts().memoryBytes());
+    attemptQueue = new AttemptQueue(host.loop("services"), setup.attempts());
 
     archive.map(Archive::writes).ifPresent(machine::reportWritesTo);
     snapshots = new NodeSnapshots(files, machine.keys()::lastWritten, archive);

@@ -134,6 +134,7 @@ final class NodeProcess implements AutoCloseable {
     config.historyWarning().ifPresent(log::warn);
     tls = ClusterTls.of(config, cluster.name());
     NodeOptions options = new NodeOptions(config, cluster.fingerprint(), tls);
+    options.fileWarning().ifPresent(log::warn);
     try {
       Disk files = new RealDisk(directory, config.get(Settings.LOG_FSYNC));
       Disk disk = new GuardedDisk(files, () -> directoryCheck.get());
@@ -142,7 +143,7 @@ final class NodeProcess implements AutoCloseable {
       network = new NodeNetwork(config, cluster, tls, together, open);
       host = startThreads(disk);
       archive = openArchive();
-      serviceClient = open.add(new JettyServiceClient());
+      serviceClient = open.add(new JettyServiceClient(options.serviceConnections()));
 
       progress.begin("reading its logs and snapshots");
       Node.Setup setup = options.node(new RaftParts(students), first, cluster.partitions());

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 
 /** Runs an admin server with the routes for services, on partitions in this process. */
 final class ServiceAdminFixture implements AutoCloseable {
-  private final JettyServiceClient client = new JettyServiceClient();
+  private final JettyServiceClient client = new JettyServiceClient(1_000);
   private final NodeMetrics metrics = new NodeMetrics(new FakeNode());
   private final AdminServer admin;
 

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
  * nothing. So it shows how fast calls through the cluster could be at best. Thread-safe.
  */
 final class ServiceAlone implements AutoCloseable {
-  private final JettyServiceClient client = new JettyServiceClient();
+  private final JettyServiceClient client = new JettyServiceClient(1_000);
   private final Deployment deployment;
   private final String path;
   private final ByteString request;

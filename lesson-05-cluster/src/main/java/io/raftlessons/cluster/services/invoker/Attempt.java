@@ -682,6 +682,8 @@ final class Attempt {
           case CONNECTION ->
               "waits until service %s has accepted the earlier calls of this handler. The service is overloaded or unreachable"
                   .formatted(start.deployment().getUri());
+          case FILES ->
+              "waits for a connection, because the node may open no more files. If this wait is common, raise the hard limit of open files (ulimit -Hn) on all nodes";
           case MEMORY ->
               "waits for memory, which other calls use for long messages or replays. If this wait is common, raise 'heap' on all nodes";
         });

@@ -19,6 +19,7 @@ import java.time.Duration;
  * @param maxAttempts the most attempts that run at the same time in one deployment
  * @param partBytes the most bytes of an input or of messages in one command of the log
  * @param memoryBytes the limit of the {@link AttemptQueue} of a node
+ * @param maxStreams the most attempts that a node runs at the same time in all deployments
  */
 public record AttemptOptions(
     Duration inactivity,
@@ -28,7 +29,8 @@ public record AttemptOptions(
     int longestMessage,
     int maxAttempts,
     int partBytes,
-    long memoryBytes) {
+    long memoryBytes,
+    int maxStreams) {
   public static final AttemptOptions DEFAULTS =
       new AttemptOptions(
           Duration.ofMinutes(1),
@@ -38,21 +40,59 @@ public record AttemptOptions(
           MemoryBudget.OF_THIS_PROCESS.longestMessage(),
           1_000,
           Limits.PART_BYTES,
-          MemoryBudget.OF_THIS_PROCESS.attempts());
+          MemoryBudget.OF_THIS_PROCESS.attempts(),
+          Integer.MAX_VALUE);
 
   public AttemptOptions withMaxAttempts(int max) {
     return new AttemptOptions(
-        inactivity, abort, collect, silence, longestMessage, max, partBytes, memoryBytes);
+        inactivity,
+        abort,
+        collect,
+        silence,
+        longestMessage,
+        max,
+        partBytes,
+        memoryBytes,
+        maxStreams);
   }
 
   public AttemptOptions withPartBytes(int bytes) {
     return new AttemptOptions(
-        inactivity, abort, collect, silence, longestMessage, maxAttempts, bytes, memoryBytes);
+        inactivity,
+        abort,
+        collect,
+        silence,
+        longestMessage,
+        maxAttempts,
+        bytes,
+        memoryBytes,
+        maxStreams);
   }
 
   public AttemptOptions withMemoryBytes(long bytes) {
     return new AttemptOptions(
-        inactivity, abort, collect, silence, longestMessage, maxAttempts, partBytes, bytes);
+        inactivity,
+        abort,
+        collect,
+        silence,
+        longestMessage,
+        maxAttempts,
+        partBytes,
+        bytes,
+        maxStreams);
+  }
+
+  public AttemptOptions withMaxStreams(int max) {
+    return new AttemptOptions(
+        inactivity,
+        abort,
+        collect,
+        silence,
+        longestMessage,
+        maxAttempts,
+        partBytes,
+        memoryBytes,
+        max);
   }
 
   /** Returns these options with the times of the handler, if its manifest has any. */
@@ -67,6 +107,7 @@ public record AttemptOptions(
         longestMessage,
         maxAttempts,
         partBytes,
-        memoryBytes);
+        memoryBytes,
+        maxStreams);
   }
 }

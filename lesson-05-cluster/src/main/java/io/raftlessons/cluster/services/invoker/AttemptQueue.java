@@ -7,10 +7,12 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +61,10 @@ public final class AttemptQueue {
     /** The service has not taken the replays of the handler's earlier attempts yet. */
     CONNECTION,
 
-    MEMORY
+    MEMORY,
+
+    /** The deployment has used up its share of the file descriptors of this node. */
+    FILES
   }
 
   /** The slots of one deployment in one partition. Each started attempt occupies one. */
@@ -91,6 +96,8 @@ public final class AttemptQueue {
 
   /** The part of the queue that belongs to one handler of one deployment. */
   private final class HandlerQueue {
+    final String deployment;
+
     /** The tickets that wait, by the slots that they need. No set is empty. */
     final Map<Slots, NavigableSet<Ticket>> tickets = new LinkedHashMap<>();
 
@@ -113,10 +120,17 @@ public final class AttemptQueue {
      */
     long expectedBytes;
 
+    HandlerQueue(String deployment) {
+      this.deployment = deployment;
+    }
+
     /** Returns what the tickets in this line lack if they wait. */
     Lack lack(Slots line) {
       if (line.isFull()) {
         return Lack.SLOT;
+      }
+      if (!line.equals(running) && !streams.hasRoomFor(deployment)) {
+        return Lack.FILES;
       }
       // A service that is short of processor time accepts connections slowly, and one whose
       // handlers merely take long accepts them at once. Without this limit, a busy service runs the
@@ -141,6 +155,7 @@ public final class AttemptQueue {
 
   private final EventLoop loop;
   private final long limit;
+  private final StreamShares streams;
 
   /** The most running attempts that may wait. Their buffers take eight times the limit. */
   private final long maxUnreadStreams;
@@ -166,18 +181,20 @@ public final class AttemptQueue {
   /** The earliest time of the next warning, by the clock of the loop. */
   private long nextWarning = Long.MIN_VALUE;
 
+  /** The earliest time of the next warning about file descriptors, by the clock of the loop. */
+  private long nextFileWarning = Long.MIN_VALUE;
+
+  private final List<Runnable> fileObservers = new CopyOnWriteArrayList<>();
   private long lastNumber;
   private Runnable waitObserver = () -> {};
 
   /** How many attempts wait, by the ordinal of their {@link Lack}. */
   private final AtomicIntegerArray waiting = new AtomicIntegerArray(Lack.values().length);
 
-  /**
-   * @param limit the memory for messages and replays in bytes, at least 1
-   */
-  public AttemptQueue(EventLoop loop, long limit) {
+  public AttemptQueue(EventLoop loop, AttemptOptions options) {
     this.loop = loop;
-    this.limit = limit;
+    limit = options.memoryBytes();
+    streams = new StreamShares(options.maxStreams());
     maxUnreadStreams = Math.max(MIN_UNREAD_STREAMS, limit / ServiceClient.WINDOW_BYTES * 8);
   }
 
@@ -191,9 +208,16 @@ public final class AttemptQueue {
     waitObserver = observer;
   }
 
+  /** Runs the observer on the loop whenever attempts are left waiting for a file descriptor. */
+  void observeLackOfFiles(Runnable observer) {
+    fileObservers.add(observer);
+  }
+
   Ticket newTicket(AttemptStart start) {
-    String handler = start.deployment().getId() + start.path();
-    return new Ticket(handlers.computeIfAbsent(handler, key -> new HandlerQueue()), start.since());
+    String deployment = start.deployment().getId();
+    HandlerQueue handler =
+        handlers.computeIfAbsent(deployment + start.path(), key -> new HandlerQueue(deployment));
+    return new Ticket(handler, start.since());
   }
 
   /** Admits attempts until each one that is left has a {@link Lack}. */
@@ -210,6 +234,7 @@ public final class AttemptQueue {
       }
       if (next == null) {
         countWaiting();
+        reportLackOfFiles();
         return;
       }
       next.grant();
@@ -224,6 +249,19 @@ public final class AttemptQueue {
     }
     for (int lack = 0; lack < counts.length; lack++) {
       waiting.set(lack, counts[lack]);
+    }
+  }
+
+  private void reportLackOfFiles() {
+    if (waiting(Lack.FILES) == 0) {
+      return;
+    }
+    fileObservers.forEach(Runnable::run);
+    if (loop.now() >= nextFileWarning) {
+      nextFileWarning = loop.now() + WARNING_NANOS;
+      LOG.warn(
+          "calls wait, because all deployments share {} connections at this node. Raise the hard limit of open files (ulimit -Hn)",
+          streams.limit());
     }
   }
 
@@ -365,6 +403,7 @@ public final class AttemptQueue {
         occupied = line;
         occupied.used++;
         handler.started++;
+        streams.take(handler.deployment);
         expectedBytes = isSmall(handler.expectedBytes) ? 0 : handler.expectedBytes;
         hold(wantedBytes, expectedBytes);
       } else {
@@ -446,6 +485,7 @@ public final class AttemptQueue {
       if (occupied != null) {
         occupied.used--;
         handler.started--;
+        streams.release(handler.deployment);
         occupied = null;
       }
       hold(0, messageBytes);

@@ -131,6 +131,7 @@ public final class Invoker {
   }
 
   public void start() {
+    queue.observeLackOfFiles(this::makeRoomLater);
     leadership.observe(began -> loop.execute(() -> begin(began)), () -> loop.execute(this::end));
   }
 
@@ -408,16 +409,18 @@ public final class Invoker {
 
   /**
    * Asks as many silent attempts to suspend as invocations wait for a slot. Without this, handlers
-   * that wait for the calls they have made would keep those calls from starting.
+   * that wait for the calls they have made would keep those calls from starting. The same holds for
+   * file descriptors, which all partitions and deployments share.
    */
   private void makeRoom() {
     makingRoom = false;
     if (drained != null) {
       return;
     }
+    int withoutFiles = queue.waiting(AttemptQueue.Lack.FILES);
     slots.forEach(
         (deployment, ofDeployment) -> {
-          int needed = ofDeployment.missing();
+          int needed = Math.max(ofDeployment.missing(), withoutFiles);
           for (Attempt attempt : needed == 0 ? List.<Attempt>of() : current.values()) {
             if (needed > 0
                 && attempt.deployment().equals(deployment)
@@ -425,7 +428,7 @@ public final class Invoker {
               needed--;
             }
           }
-          if (ofDeployment.hasWaiting()) {
+          if (ofDeployment.hasWaiting() || withoutFiles > 0) {
             makeRoomLater();
           }
         });

@@ -18,7 +18,6 @@ import java.util.function.Consumer;
 import org.eclipse.jetty.client.AsyncRequestContent;
 import org.eclipse.jetty.client.Connection;
 import org.eclipse.jetty.client.ContentResponse;
-import org.eclipse.jetty.client.DuplexConnectionPool;
 import org.eclipse.jetty.client.HttpClient;
 import org.eclipse.jetty.client.HttpClientTransport;
 import org.eclipse.jetty.client.ProxyAuthenticationProtocolHandler;
@@ -70,10 +69,9 @@ public final class JettyServiceClient implements ServiceClient, AutoCloseable {
    */
   private static final long PING_MILLIS = 40_000;
 
-  /** The most connections to a service. The setting for the number of calls is the real limit. */
-  private static final int MAX_CONNECTIONS = 100_000;
-
   private static final Logger LOG = LoggerFactory.getLogger(JettyServiceClient.class);
+
+  private final int maxConnections;
 
   /** Runs the timers of pings; null for the scheduler of the client. */
   private final @Nullable Scheduler pingTimers;
@@ -89,11 +87,18 @@ public final class JettyServiceClient implements ServiceClient, AutoCloseable {
 
   private volatile boolean closed;
 
-  public JettyServiceClient() {
-    this(null, null);
+  /**
+   * @param maxConnections the number of connections beyond which the client closes idle ones
+   */
+  public JettyServiceClient(int maxConnections) {
+    this(maxConnections, null, null);
   }
 
-  JettyServiceClient(@Nullable SocketAddressResolver resolver, @Nullable Scheduler pingTimers) {
+  JettyServiceClient(
+      int maxConnections,
+      @Nullable SocketAddressResolver resolver,
+      @Nullable Scheduler pingTimers) {
+    this.maxConnections = maxConnections;
     this.resolver = resolver;
     this.pingTimers = pingTimers;
   }
@@ -154,12 +159,7 @@ public final class JettyServiceClient implements ServiceClient, AutoCloseable {
             HttpClientConnectionFactory.HTTP11);
     // No listener blocks, so the thread that reads from a service may also call them.
     transport.setInvocationType(InvocationType.NON_BLOCKING);
-    transport.setConnectionPoolFactory(
-        destination -> {
-          DuplexConnectionPool pool = new DuplexConnectionPool(destination, MAX_CONNECTIONS);
-          pool.setMaxDuration(PING_MILLIS / 4);
-          return pool;
-        });
+    transport.setConnectionPoolFactory(new ConnectionPools(maxConnections, PING_MILLIS / 4));
     HttpClient client = new HttpClient(transport);
     QueuedThreadPool threads = new QueuedThreadPool(MAX_THREADS, 1);
     threads.setName("services");

@@ -30,7 +30,8 @@ class DiscoveryTest {
   private static final Map<String, String> HOSTS =
       Map.of("127.0.0.1", "127.0.0.1", "my_service", "127.0.0.1", "any_address", "0.0.0.0");
 
-  private final JettyServiceClient client = new JettyServiceClient(DiscoveryTest::resolve, null);
+  private final JettyServiceClient client =
+      new JettyServiceClient(1_000, DiscoveryTest::resolve, null);
   private final Discovery discovery = new Discovery(client);
   private CannedService service;
 

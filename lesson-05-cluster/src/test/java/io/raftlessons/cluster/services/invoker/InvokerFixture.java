@@ -54,7 +54,7 @@ final class InvokerFixture implements Leadership {
   private static final long FIRST_MILLIS = 1_000_000;
 
   final VirtualLoop loop = new VirtualLoop();
-  final AttemptQueue queue = new AttemptQueue(loop, MEMORY_BYTES);
+  final AttemptQueue queue;
   final ScriptedClient service = new ScriptedClient();
   final Deque<Proposal> proposals = new ArrayDeque<>();
 
@@ -93,6 +93,11 @@ final class InvokerFixture implements Leadership {
   }
 
   InvokerFixture(Handler handler, boolean requestResponse, int maxAttempts) {
+    this(handler, requestResponse, AttemptOptions.DEFAULTS.withMaxAttempts(maxAttempts));
+  }
+
+  InvokerFixture(Handler handler, boolean requestResponse, AttemptOptions options) {
+    queue = new AttemptQueue(loop, options.withMemoryBytes(MEMORY_BYTES));
     invoker =
         new Invoker(
             loop,
@@ -103,7 +108,7 @@ final class InvokerFixture implements Leadership {
             },
             service,
             this::millis,
-            AttemptOptions.DEFAULTS.withMaxAttempts(maxAttempts),
+            options,
             queue,
             Duration.ofMillis(300).toNanos());
     invoker.start();

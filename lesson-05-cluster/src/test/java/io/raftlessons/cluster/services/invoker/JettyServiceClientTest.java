@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.services.invoker;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -15,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -40,7 +42,7 @@ class JettyServiceClientTest {
 
   private static final int PATIENCE_MILLIS = 60_000;
 
-  private final JettyServiceClient client = new JettyServiceClient();
+  private final JettyServiceClient client = new JettyServiceClient(1_000);
   private ServerSocket server;
 
   @BeforeEach
@@ -166,10 +168,32 @@ class JettyServiceClientTest {
   }
 
   @Test
+  void connectionBeyondTheLimitClosesAnIdleOneOfAnotherService() throws Exception {
+    Deployment other = address().toBuilder().setHttp11(true).build();
+    try (JettyServiceClient limited = new JettyServiceClient(1)) {
+      FutureTask<?> request =
+          new FutureTask<>(() -> limited.get(other.getUri(), other, "*/*", PATIENCE_MILLIS));
+      new Thread(request).start();
+      try (Socket idle = server.accept()) {
+        idle.setSoTimeout(PATIENCE_MILLIS);
+        assertThat(idle.getInputStream().read()).isEqualTo('G');
+        idle.getOutputStream().write("HTTP/1.1 204 No Content\r\n\r\n".getBytes(US_ASCII));
+        request.get();
+        server.close();
+        listen();
+
+        open(limited, reason -> {});
+        // The read returns only when the client has closed the connection.
+        assertThat(idle.getInputStream().readAllBytes()).asString(US_ASCII).startsWith("ET / ");
+      }
+    }
+  }
+
+  @Test
   void connectionThatAnswersNoPingIsClosed() throws Exception {
     CompletableFuture<String> ended = new CompletableFuture<>();
     ManualTimers timers = new ManualTimers();
-    try (JettyServiceClient pinging = new JettyServiceClient(null, timers)) {
+    try (JettyServiceClient pinging = new JettyServiceClient(1_000, null, timers)) {
       open(pinging, ended::complete);
       try (Socket dead = acceptRequest()) {
         timers.fireNext(); // sends the ping

@@ -94,7 +94,7 @@ class ServiceTlsTest {
     server.setHttpsConfigurator(new HttpsConfigurator(tls));
     server.createContext("/", exchange -> exchange.sendResponseHeaders(204, -1));
     server.start();
-    try (JettyServiceClient client = new JettyServiceClient()) {
+    try (JettyServiceClient client = new JettyServiceClient(1_000)) {
       String uri = "https://" + HOST + ":" + server.getAddress().getPort();
       Deployment deployment = Deployment.newBuilder().setUri(uri).setHttp11(true).build();
       return client.get(uri, deployment, "*/*", 60_000).status();
