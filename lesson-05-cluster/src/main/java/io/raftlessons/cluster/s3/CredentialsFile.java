@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.s3;
 
+import io.raftlessons.cluster.config.LocalFiles;
 import io.raftlessons.cluster.config.SecurityFiles;
 import io.raftlessons.runtime.PortableFiles;
 import java.io.IOException;
@@ -10,12 +11,16 @@ import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 
 /** Generated credentials, in a file that only its owner can read. */
 final class CredentialsFile {
   private static final String FILE = "credentials";
   private static final String USER = "raft";
+  private static final String MODE = "rw-------";
+  private static final Logger LOG = LoggerFactory.getLogger(CredentialsFile.class);
 
   private CredentialsFile() {}
 
@@ -49,12 +54,27 @@ final class CredentialsFile {
     return made;
   }
 
+  /** Restores the mode of the file, which a copy may have lost. Only warns of a failure. */
+  static void hideFromOthers(Path directory) {
+    Path file = directory.resolve(FILE);
+    try {
+      if (Files.exists(file)) {
+        PortableFiles.setPermissionsIfPosix(file, MODE);
+      }
+    } catch (IOException e) {
+      LOG.warn(
+          "cannot set the mode of {}: {}. Check that no other user can read it",
+          file,
+          LocalFiles.reason(file, e));
+    }
+  }
+
   /** Writes the file atomically, and never lets others read it. */
   private static void write(Path directory, AwsBasicCredentials made) throws IOException {
     Path temporary = directory.resolve(FILE + ".tmp");
     Files.deleteIfExists(temporary);
     SecurityFiles.create(
-        temporary, "rw-------", made.accessKeyId() + "\n" + made.secretAccessKey() + "\n");
+        temporary, MODE, made.accessKeyId() + "\n" + made.secretAccessKey() + "\n");
     PortableFiles.syncFile(temporary);
     PortableFiles.rename(temporary, directory.resolve(FILE));
     PortableFiles.syncDirectory(directory);

@@ -1,15 +1,11 @@
 package io.raftlessons.cluster.s3;
 
-import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.runtime.DesktopFiles;
 import io.raftlessons.runtime.PortableFiles;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.UserDefinedFileAttributeView;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.gaul.s3proxy.blobstore.ForwardingBlobStore;
@@ -17,8 +13,11 @@ import org.gaul.s3proxy.nio2blob.FilesystemNio2BlobStore;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.services.s3.model.DeleteObjectRequest;
 import software.amazon.awssdk.services.s3.model.DeleteObjectResponse;
+import software.amazon.awssdk.services.s3.model.GetObjectRequest;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.HeadBucketRequest;
 import software.amazon.awssdk.services.s3.model.HeadObjectRequest;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
@@ -51,12 +50,14 @@ final class DurableFiles extends ForwardingBlobStore {
   private final Path objects;
   private final Path arriving;
   private final FilesystemNio2BlobStore arrivals;
+  private final FileHashes hashes;
 
-  /** Held, always briefly, while an object gets its name or is deleted. */
+  /** Held, always briefly, while an object gets its name, is opened or is deleted. */
   private final Object naming = new Object();
 
-  private DurableFiles(Path objects, Path arrivals) {
-    super(new FilesystemNio2BlobStore(objects.toString()));
+  private DurableFiles(Path objects, Path arrivals, FileHashes hashes) {
+    super(new ComputedETags(objects, hashes));
+    this.hashes = hashes;
     this.objects = objects;
     this.arriving = arrivals.resolve(ARRIVING);
     this.arrivals = new FilesystemNio2BlobStore(arrivals.toString());
@@ -69,12 +70,9 @@ final class DurableFiles extends ForwardingBlobStore {
    * @param buckets buckets that are created if they do not exist
    */
   static DurableFiles open(Path directory, Iterable<String> buckets) throws IOException {
-    requireAttributes(directory);
     Path objects = Files.createDirectories(directory.resolve("objects"));
     for (String bucket : buckets) {
       Path files = Files.createDirectories(objects.resolve(bucket));
-      // s3proxy serves objects without a signature if the file system lets every user read them.
-      // On Windows it always demands a signature.
       PortableFiles.setPermissionsIfPosix(files, "rwx------");
     }
     PortableFiles.syncDirectory(objects);
@@ -86,46 +84,16 @@ final class DurableFiles extends ForwardingBlobStore {
         Files.delete(file);
       }
     }
-    return new DurableFiles(objects, arrivals);
+    return new DurableFiles(objects, arrivals, new FileHashes());
   }
 
-  /**
-   * Checks that the file system stores extended attributes, by writing one and reading it back.
-   * s3proxy keeps ETags in attributes, so without them no conditional write would succeed. The
-   * check does not rely on what the file system reports about itself, because that can be wrong.
-   */
-  static void requireAttributes(Path directory) throws IOException {
-    Path probe = Files.createTempFile(directory, "probe", null);
-    try {
-      UserDefinedFileAttributeView attributes =
-          Files.getFileAttributeView(probe, UserDefinedFileAttributeView.class);
-      if (attributes == null) {
-        throw noAttributes(directory, null);
-      }
-      try {
-        attributes.write("user.probe", ByteBuffer.wrap(new byte[] {1}));
-        attributes.read("user.probe", ByteBuffer.allocate(1));
-      } catch (FileSystemException e) {
-        throw noAttributes(directory, e);
-      }
-    } finally {
-      Files.delete(probe);
+  @Override
+  public ResponseInputStream<GetObjectResponse> getBlob(GetObjectRequest get) {
+    blobMetadata(
+        get.bucket(), get.key()); // Computes a missing ETag, which is too slow for the lock.
+    synchronized (naming) {
+      return super.getBlob(get);
     }
-  }
-
-  private static IOException noAttributes(Path directory, @Nullable FileSystemException cause)
-      throws IOException {
-    return new IOException(
-        "the file system of %s (%s) does not store extended attributes, which this S3 store needs%s. Store the data on another file system with %s, use another S3 store with %s, or switch off snapshots in S3 with %s none or %s=none"
-            .formatted(
-                directory,
-                Files.getFileStore(directory).type(),
-                cause == null || cause.getReason() == null ? "" : " (" + cause.getReason() + ")",
-                Settings.DATA_DIR.flag(),
-                Settings.S3_ENDPOINT_URL.flag(),
-                Settings.SNAPSHOT_DESTINATION.flag(),
-                Settings.SNAPSHOT_DESTINATION.variable()),
-        cause);
   }
 
   @Override
@@ -139,12 +107,14 @@ final class DurableFiles extends ForwardingBlobStore {
             put.toBuilder().bucket(ARRIVING).key(name).ifMatch(null).ifNoneMatch(null).build(),
             body);
     try {
-      requireCondition(put); // Fail early, before the slow fsync.
+      // Fails before the slow fsync, and computes a missing ETag outside of the lock.
+      requireCondition(put);
       PortableFiles.syncFile(arrived);
       synchronized (naming) {
         requireCondition(put);
         Files.createDirectories(file.getParent());
         PortableFiles.rename(arrived, file);
+        hashes.put(file, response.eTag());
       }
       Path bucket = objects.resolve(put.bucket());
       for (Path parent = file.getParent();
@@ -178,8 +148,8 @@ final class DurableFiles extends ForwardingBlobStore {
       return;
     }
     String there = etagOf(put);
-    boolean matches = put.ifMatch() == null || isOneOf(there, put.ifMatch());
-    boolean differs = put.ifNoneMatch() == null || !isOneOf(there, put.ifNoneMatch());
+    boolean matches = put.ifMatch() == null || ComputedETags.matches(there, put.ifMatch());
+    boolean differs = put.ifNoneMatch() == null || !ComputedETags.matches(there, put.ifNoneMatch());
     if (!matches || !differs) {
       throw S3Exception.builder()
           .statusCode(412)
@@ -188,15 +158,11 @@ final class DurableFiles extends ForwardingBlobStore {
     }
   }
 
-  private static boolean isOneOf(@Nullable String there, String condition) {
-    return there != null && (condition.equals("*") || S3ObjectStore.bare(condition).equals(there));
-  }
-
   private @Nullable String etagOf(PutObjectRequest put) {
     var found =
         blobMetadataIfPresent(
             HeadObjectRequest.builder().bucket(put.bucket()).key(put.key()).build());
-    return found == null ? null : S3ObjectStore.bare(found.eTag());
+    return found == null ? null : found.eTag();
   }
 
   /** Deletes an object, and the directories that are empty afterwards. */

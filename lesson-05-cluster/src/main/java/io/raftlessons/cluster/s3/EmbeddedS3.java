@@ -60,6 +60,7 @@ public final class EmbeddedS3 implements Closeable {
       throws IOException {
     Closeable lock = new RealDisk(directory).lock("lock");
     try {
+      CredentialsFile.hideFromOthers(directory);
       AwsBasicCredentials credentials = given.orElse(null);
       if (credentials == null) {
         credentials = CredentialsFile.readOrMake(directory);
@@ -119,7 +120,7 @@ public final class EmbeddedS3 implements Closeable {
     }
     S3Proxy server =
         S3Proxy.builder()
-            .blobStore(files)
+            .blobStore(new PrivateObjects(files))
             .endpoint(URI.create("http://127.0.0.1:" + port))
             .awsAuthentication(
                 AuthenticationType.AWS_V4, credentials.accessKeyId(), credentials.secretAccessKey())

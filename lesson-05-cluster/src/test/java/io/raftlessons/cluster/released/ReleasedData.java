@@ -4,15 +4,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.UserDefinedFileAttributeView;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -142,9 +139,8 @@ record ReleasedData(String name) {
   private void copy(String prefix, Path target) throws IOException {
     try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(file("data.zip")))) {
       for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-        if (entry.getName().equals("attributes.txt")) {
-          setAttributes(target, new String(zip.readAllBytes(), StandardCharsets.UTF_8));
-        } else if (entry.getName().startsWith(prefix)) {
+        // Older fixtures list their extended attributes, but a plain unzip restores none.
+        if (entry.getName().startsWith(prefix) && !entry.getName().equals("attributes.txt")) {
           Path file = target.resolve(entry.getName());
           Files.createDirectories(file.getParent());
           write(zip, file);
@@ -170,14 +166,6 @@ record ReleasedData(String name) {
       if (size > out.size()) {
         out.write(ByteBuffer.wrap(ZEROS, 0, 1), size - 1);
       }
-    }
-  }
-
-  private static void setAttributes(Path directory, String lines) throws IOException {
-    for (String line : lines.lines().toList()) {
-      String[] words = line.split(" ");
-      Files.getFileAttributeView(directory.resolve(words[0]), UserDefinedFileAttributeView.class)
-          .write(words[1], ByteBuffer.wrap(Base64.getDecoder().decode(words[2])));
     }
   }
 

@@ -8,15 +8,11 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.UserDefinedFileAttributeView;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -256,13 +252,8 @@ final class WriteReleasedData {
     }
   }
 
-  /**
-   * Archives all files except the logs, which contain local paths. The S3 store keeps ETags in
-   * extended attributes, which a ZIP file cannot hold. The file {@code attributes.txt} in the
-   * archive therefore has a line for each attribute, with file, name and value in Base64.
-   */
+  /** Archives all files except the logs, which contain local paths. */
   private void archive() throws IOException {
-    StringBuilder attributes = new StringBuilder();
     List<Path> files;
     try (var all = Files.walk(data)) {
       files = all.filter(Files::isRegularFile).sorted().toList();
@@ -274,24 +265,8 @@ final class WriteReleasedData {
         if (!name.startsWith("logs/")) {
           zip.putNextEntry(new ZipEntry(name));
           Files.copy(file, zip);
-          attributes.append(attributes(name, file));
         }
       }
-      zip.putNextEntry(new ZipEntry("attributes.txt"));
-      zip.write(attributes.toString().getBytes(StandardCharsets.UTF_8));
     }
-  }
-
-  private static String attributes(String name, Path file) throws IOException {
-    UserDefinedFileAttributeView view =
-        Files.getFileAttributeView(file, UserDefinedFileAttributeView.class);
-    StringBuilder lines = new StringBuilder();
-    for (String attribute : view.list()) {
-      ByteBuffer value = ByteBuffer.allocate(view.size(attribute));
-      view.read(attribute, value);
-      String base64 = Base64.getEncoder().encodeToString(value.array());
-      lines.append(name + " " + attribute + " " + base64 + "\n");
-    }
-    return lines.toString();
   }
 }

@@ -8,13 +8,10 @@ import io.raftlessons.runtime.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.nio.file.FileSystem;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -69,21 +66,6 @@ class EmbeddedS3StartTest {
         .withMessageContaining("cannot listen on port " + taken + " of 127.0.0.1");
     EmbeddedS3.start(other, 0, Optional.empty(), List.of())
         .close(); // The failed start has released the lock.
-  }
-
-  /** Uses a ZIP file as a file system, because that has no extended attributes. */
-  @Test
-  void fileSystemWithoutExtendedAttributesIsRefusedWithTheSettingsThatHelp() throws IOException {
-    Path zip = directory.resolve("files.zip");
-    try (FileSystem files = FileSystems.newFileSystem(zip, Map.of("create", "true"))) {
-      Path root = files.getPath("/");
-      assertThatIOException()
-          .isThrownBy(() -> DurableFiles.requireAttributes(root))
-          .withMessageContaining("the file system of / (zipfs) does not store extended attributes")
-          .withMessageContaining("--data")
-          .withMessageContaining("--worker.snapshots.aws-endpoint-url")
-          .withMessageContaining("RAFT_WORKER__SNAPSHOTS__DESTINATION=none");
-    }
   }
 
   @Test
