@@ -1,10 +1,13 @@
 package io.raftlessons.cluster.archive;
 
 import io.raftlessons.cluster.config.Settings;
+import io.raftlessons.runtime.Reasons;
 import io.raftlessons.snapshots.SnapshotSource;
 import io.raftlessons.wire.SnapshotMeta;
 import java.io.IOException;
 import java.io.InputStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Uploads a state that exists only in a node's memory, without a leader or a quorum.
@@ -16,6 +19,8 @@ import java.io.InputStream;
 record RescueUpload(Archive.Destination destination, Backlog backlog) {
   /** Each of the other nodes may take the next index once. */
   private static final int ATTEMPTS = Settings.MAX_NODES;
+
+  private static final Logger log = LoggerFactory.getLogger(RescueUpload.class);
 
   /** Returns when the destination has all writes that this node has applied. */
   void run(SnapshotSource state, long[] lsns) throws IOException {
@@ -41,6 +46,11 @@ record RescueUpload(Archive.Destination destination, Backlog backlog) {
         if (attempt == ATTEMPTS) {
           throw e;
         }
+        log.warn(
+            "attempt {} of the last upload to {} has failed: {}",
+            attempt,
+            destination,
+            Reasons.of(e));
       }
     }
   }

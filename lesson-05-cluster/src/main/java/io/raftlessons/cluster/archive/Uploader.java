@@ -151,7 +151,13 @@ final class Uploader {
         throw e;
       }
       view.requireSameHistory();
-      return; // The archive has a newer snapshot: another leader has uploaded it.
+      // Another leader was faster, or a step has failed after the snapshot was published.
+      log.warn(
+          "the upload of snapshot {} has failed, but {} has this snapshot or a newer one: {}",
+          newest.getId(),
+          destination,
+          Reasons.of(e));
+      return;
     }
     view.read();
     if (!view.hasArrived(newest)) {

@@ -7,6 +7,7 @@ import io.raftlessons.cluster.partition.NodeSnapshots;
 import io.raftlessons.cluster.router.VirtualLoop;
 import io.raftlessons.membership.Configurations;
 import io.raftlessons.replication.keyvalue.KeyValuePartitions.Written;
+import io.raftlessons.runtime.CapturedLog;
 import io.raftlessons.snapshots.InmemSnapshotStore;
 import io.raftlessons.snapshots.SnapshotSink;
 import io.raftlessons.snapshots.SnapshotSource;
@@ -38,6 +39,7 @@ class ArchiveTest {
     int asked;
     boolean takenOver;
     boolean readOnly;
+    boolean failsAfterPublishing;
     Optional<String> pruneProblem = Optional.empty();
 
     /** The size that snapshots seem to have, in bytes. */
@@ -77,6 +79,9 @@ class ArchiveTest {
       try (SnapshotSink sink = store.create(source.meta())) {
         source.stream().transferTo(sink);
         sink.publish();
+      }
+      if (failsAfterPublishing) {
+        throw new IOException("cannot replace latest.json");
       }
     }
 
@@ -363,6 +368,20 @@ class ArchiveTest {
     run(2);
     assertThat(archive.status().problem()).isEmpty();
     assertThat(archive.status().newestIndex()).isEqualTo(30);
+  }
+
+  @Test
+  void failedUploadIsLoggedAlthoughItsSnapshotHasArrived() {
+    start();
+    remote.failsAfterPublishing = true;
+    try (CapturedLog captured = new CapturedLog(Uploader.class)) {
+      apply(true);
+      run(5);
+      assertThat(captured.warnings())
+          .singleElement()
+          .asString()
+          .contains("cannot replace latest.json");
+    }
   }
 
   @Test
@@ -731,6 +750,17 @@ class ArchiveTest {
     assertThat(rescue(nextLsn)).isCompleted();
     assertThat(rescue(nextLsn)).isCompleted();
     assertThat(remote.store.list()).extracting(SnapshotMeta::getIndex).containsExactly(2L, 1L);
+  }
+
+  @Test
+  void failedAttemptOfARescueIsLogged() throws IOException {
+    startWithArchivedWrite();
+    apply(true);
+    remote.failsAfterPublishing = true;
+    try (CapturedLog captured = new CapturedLog(RescueUpload.class)) {
+      assertThat(rescue(nextLsn)).isCompleted();
+      assertThat(captured.warnings()).singleElement().asString().contains("latest.json");
+    }
   }
 
   @Test
