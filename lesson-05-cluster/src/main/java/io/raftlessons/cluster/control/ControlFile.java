@@ -5,12 +5,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.UUID;
 import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The file that tells commands how to reach the launcher of a data directory. Only its owner can
@@ -21,6 +24,10 @@ import tools.jackson.databind.json.JsonMapper;
  */
 public record ControlFile(int port, String token, long pid) {
   private static final String NAME = "control";
+
+  /** The field that identifies the launcher's directory. Launchers before 0.17 do not write it. */
+  private static final String DIRECTORY = "directory";
+
   private static final int MAX_BYTES = 1024;
   private static final JsonMapper JSON = JsonMapper.shared();
 
@@ -38,20 +45,36 @@ public record ControlFile(int port, String token, long pid) {
   public void write(Path file) throws IOException {
     Path temporary = file.resolveSibling(NAME + UUID.randomUUID() + ".tmp");
     PortableFiles.createFile(temporary, "rw-------");
-    Files.writeString(temporary, JSON.writeValueAsString(this));
+    ObjectNode content = JSON.valueToTree(this);
+    content.put(DIRECTORY, directoryOf(file));
+    Files.writeString(temporary, content.toString());
     PortableFiles.rename(temporary, file);
   }
 
-  /** Reads the file. Returns empty if the file does not exist or is incomplete. */
+  /**
+   * Reads the file. Returns empty if the file does not exist, is incomplete, or was copied from
+   * another directory, whose launcher must not receive the commands for the copy.
+   */
   static Optional<ControlFile> read(Path file) throws IOException {
     try {
       if (Files.size(file) > MAX_BYTES) {
         return Optional.empty();
       }
-      return Optional.of(JSON.readValue(Files.readString(file), ControlFile.class));
+      JsonNode content = JSON.readTree(Files.readString(file));
+      boolean isCopy =
+          content.has(DIRECTORY) && !content.path(DIRECTORY).asString("").equals(directoryOf(file));
+      return isCopy || !content.isObject()
+          ? Optional.empty()
+          : Optional.of(JSON.treeToValue(content, ControlFile.class));
     } catch (NoSuchFileException | JacksonException e) {
       return Optional.empty();
     }
+  }
+
+  /** Returns the device and inode of a file's directory, which are the same on every path to it. */
+  private static String directoryOf(Path file) throws IOException {
+    Path directory = file.resolveSibling(".");
+    return String.valueOf(Files.readAttributes(directory, BasicFileAttributes.class).fileKey());
   }
 
   /** Returns a text without the token, so that no log contains it. */

@@ -235,4 +235,25 @@ class ControlServerTest {
         .hasMessageContaining("no cluster is running");
     assertThat(handled).isEmpty();
   }
+
+  @Test
+  void commandForACopyOfTheDirectoryDoesNotReachTheLauncher(@TempDir Path copy) throws IOException {
+    Files.copy(directory.controlFile(), ControlFile.in(copy));
+    assertThat(new ControlClient(copy, Duration.ofSeconds(10)).tryCall("down", 0)).isEmpty();
+    assertThat(handled).isEmpty();
+  }
+
+  @Test
+  void commandForALinkToTheDirectoryReachesTheLauncher(@TempDir Path other) throws IOException {
+    Path link = Files.createSymbolicLink(other.resolve("link"), root);
+    new ControlClient(link, Duration.ofSeconds(10)).call("down", 0);
+    assertThat(handled).containsExactly("down 0");
+  }
+
+  @Test
+  void commandReachesAnOlderLauncherWhoseFileNamesNoDirectory() throws IOException {
+    Files.writeString(directory.controlFile(), JSON.writeValueAsString(server.file()));
+    client().call("down", 0);
+    assertThat(handled).containsExactly("down 0");
+  }
 }
