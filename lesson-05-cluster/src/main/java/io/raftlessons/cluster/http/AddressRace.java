@@ -11,10 +11,12 @@ import java.net.http.HttpConnectTimeoutException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds an address of a host that accepts connections, as RFC 8305 (Happy Eyeballs) describes. A
@@ -33,13 +35,15 @@ public final class AddressRace {
         thread.start();
       };
 
+  private final Executor threads;
   private final int port;
   private final long deadline;
   private final AtomicInteger running;
   private final AtomicBoolean isRefused = new AtomicBoolean();
   private final CompletableFuture<InetAddress> winner = new CompletableFuture<>();
 
-  private AddressRace(int addresses, int port, Duration limit) {
+  private AddressRace(int addresses, int port, Duration limit, Executor threads) {
+    this.threads = threads;
     this.port = port;
     deadline = System.nanoTime() + limit.toNanos();
     running = new AtomicInteger(addresses);
@@ -48,11 +52,15 @@ public final class AddressRace {
   /** Returns whether any address of a host accepts a connection within the limit. */
   public static boolean accepts(String host, int port, Duration limit) {
     try {
-      return run(List.of(InetAddress.getAllByName(host)), port, limit)
-          .handle((address, failure) -> failure == null)
-          .join();
+      run(List.of(InetAddress.getAllByName(host)), port, limit).join();
+      return true;
     } catch (UnknownHostException e) {
       return false;
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof IOException) {
+        return false;
+      }
+      throw e; // The host may run, so a caller must not conclude that it is down.
     }
   }
 
@@ -64,7 +72,12 @@ public final class AddressRace {
    * @param addresses the preferred address first; not empty
    */
   static CompletableFuture<InetAddress> run(List<InetAddress> addresses, int port, Duration limit) {
-    AddressRace race = new AddressRace(addresses.size(), port, limit);
+    return run(addresses, port, limit, THREADS);
+  }
+
+  static CompletableFuture<InetAddress> run(
+      List<InetAddress> addresses, int port, Duration limit, Executor threads) {
+    AddressRace race = new AddressRace(addresses.size(), port, limit, threads);
     race.start(addresses);
     return race.winner;
   }
@@ -73,9 +86,21 @@ public final class AddressRace {
     if (addresses.isEmpty() || winner.isDone()) {
       return;
     }
-    CompletableFuture.runAsync(() -> connect(addresses.get(0)), THREADS)
+    CompletableFuture<Void> attempt =
+        CompletableFuture.runAsync(() -> connect(addresses.get(0)), threads);
+    attempt.exceptionally(this::abort);
+    // The timeout completes a copy, because a late thread skips a task whose future is complete.
+    attempt
+        .copy()
         .completeOnTimeout(null, DELAY_MILLIS, TimeUnit.MILLISECONDS)
-        .thenRun(() -> start(addresses.subList(1, addresses.size())));
+        .thenRun(() -> start(addresses.subList(1, addresses.size())))
+        .exceptionally(this::abort);
+  }
+
+  /** Ends the race after an unexpected failure, such as a thread that cannot be created. */
+  private @Nullable Void abort(Throwable failure) {
+    winner.completeExceptionally(failure);
+    return null;
   }
 
   private void connect(InetAddress address) {

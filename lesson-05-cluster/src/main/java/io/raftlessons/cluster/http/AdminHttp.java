@@ -137,6 +137,27 @@ public final class AdminHttp {
   }
 
   /**
+   * Sends a request like {@link #send}, but also ends if the node hangs in the middle of its
+   * answer.
+   *
+   * @param limit maximum time until the answer begins, and again until it ends
+   */
+  public <T> CompletableFuture<T> sendForShortAnswer(
+      String method, URI uri, Duration limit, Class<T> type) {
+    CompletableFuture<Void> begun = new CompletableFuture<>();
+    BodyHandler<String> body =
+        head -> {
+          begun.complete(null);
+          return BodyHandlers.ofString().apply(head);
+        };
+    var request = exchange(request(method, uri).timeout(limit).build(), body);
+    var answer = request.copy();
+    begun.thenRun(() -> answer.orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS));
+    answer.whenComplete((done, failure) -> request.cancel(true));
+    return answer.thenApply(response -> read(response, type));
+  }
+
+  /**
    * Sends a POST request like {@link #send}, but waits for as long as the node answers other
    * requests. The node itself must end the work if it stalls.
    *

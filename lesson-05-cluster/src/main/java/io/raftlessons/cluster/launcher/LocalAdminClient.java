@@ -62,7 +62,8 @@ final class LocalAdminClient {
     if (!PortCheck.accepts(new Socket(), address)) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
-    return http.send("GET", admin.resolve("/cluster"), ANSWER_LIMIT, ClusterView.class)
+    return http.sendForShortAnswer(
+            "GET", admin.resolve("/cluster"), ANSWER_LIMIT, ClusterView.class)
         .handle((view, failure) -> Optional.ofNullable(view));
   }
 
@@ -82,7 +83,8 @@ final class LocalAdminClient {
             limit.toSeconds(),
             URLEncoder.encode(address, UTF_8));
     try {
-      return http.send("POST", member.resolve(change), limit.plus(ANSWER_LIMIT), ObjectNode.class)
+      return http.sendForShortAnswer(
+              "POST", member.resolve(change), limit.plus(ANSWER_LIMIT), ObjectNode.class)
           .join()
           .path("message")
           .asString();

@@ -167,7 +167,9 @@ final class LocalNode {
           started
               .onExit()
               // Do not wait longer: a child process of the node could keep the pipe open.
-              .thenCompose(end -> output.completeOnTimeout(null, OUTPUT_SECONDS, TimeUnit.SECONDS))
+              // Without the copy, the timeout would make a late thread skip the node's output.
+              .thenCompose(
+                  end -> output.copy().completeOnTimeout(null, OUTPUT_SECONDS, TimeUnit.SECONDS))
               .thenRunAsync(() -> ended.accept(this));
     } catch (IOException e) {
       throw new CommandException("cannot start " + name() + ": " + Reasons.of(e), e);

@@ -107,6 +107,22 @@ class AdminHttpTest {
   }
 
   @Test
+  void shortAnswerThatStopsAfterItsHeadersTimesOut() {
+    node.createContext(
+        "/cluster",
+        exchange -> {
+          exchange.sendResponseHeaders(200, 100);
+          exchange.getResponseBody().flush();
+        });
+    var answer =
+        http.sendForShortAnswer("GET", uri("/cluster"), Duration.ofMillis(500), ObjectNode.class);
+    assertThat(answer.handle((json, failure) -> AdminHttp.reason(failure)))
+        .succeedsWithin(LIMIT)
+        .asString()
+        .endsWith("timed out");
+  }
+
+  @Test
   void requestToANodeThatAnswersNothingFails(@TempDir Path directory) {
     node.createContext("/", exchange -> {});
     Duration limit = Duration.ofMillis(100);
