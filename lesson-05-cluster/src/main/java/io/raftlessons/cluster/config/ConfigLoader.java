@@ -23,6 +23,16 @@ public final class ConfigLoader {
   /** Number of characters of an invalid value that a message shows. */
   private static final int MAX_SHOWN = 200;
 
+  /**
+   * Patterns for the variables of Restate and its Compose file. They leave out those that Restate's
+   * command-line tool reads, and those that Kubernetes sets for a service called "minio".
+   */
+  private static final List<String> FOREIGN_VARIABLES =
+      List.of(
+          "RESTATE_(?!ADMIN_URL|AUTH_TOKEN|ENVIRONMENT|CLI_).*",
+          "MINIO_(VERSION|(CPU|MEMORY)_.*)",
+          "(MINIO|NODE[0-9]+)_.*PORT_OVERRIDE");
+
   private final TypedPaths paths;
 
   /** The valid values in their plain form, by setting name. */
@@ -80,24 +90,25 @@ public final class ConfigLoader {
     return new ClusterConfig(values, warnings);
   }
 
-  /**
-   * Describes the variables that have the prefix of Restate, and so no effect. Those that Restate's
-   * command-line tool reads are left out.
-   */
+  /** Describes the variables that are meant for Restate or its Compose file, and have no effect. */
   public static List<String> foreignVariables(Map<String, String> environment) {
     return environment.keySet().stream()
-        .filter(name -> name.matches("RESTATE_(?!ADMIN_URL|AUTH_TOKEN|ENVIRONMENT|CLI_).*"))
+        .filter(name -> FOREIGN_VARIABLES.stream().anyMatch(name::matches) && !isSetting(name))
         .sorted()
-        .map(
-            name -> {
-              String own = name.replaceFirst("RESTATE_", "RAFT_");
-              boolean exists =
-                  Settings.ALL.stream().anyMatch(setting -> setting.variable().equals(own));
-              return name
-                  + " has no effect: "
-                  + (exists ? "set " + own : "'cluster node --help' lists the settings");
-            })
+        .map(name -> name + " has no effect: " + adviceFor(name))
         .toList();
+  }
+
+  private static String adviceFor(String foreign) {
+    String own =
+        foreign.equals("MINIO_API_PORT_OVERRIDE")
+            ? Settings.S3_PORT.variable()
+            : foreign.replaceFirst("RESTATE_", "RAFT_");
+    return isSetting(own) ? "set " + own : "'cluster node --help' lists the settings";
+  }
+
+  private static boolean isSetting(String variable) {
+    return Settings.ALL.stream().anyMatch(setting -> setting.variable().equals(variable));
   }
 
   /** Returns whether a token's file has a higher priority than the token, which has no flag. */

@@ -131,6 +131,23 @@ class ConfigLoaderTest {
   }
 
   @Test
+  void variablesOfRestatesComposeFileAreNamedUnlessTheyWork() {
+    Map<String, String> environment =
+        Map.of(
+            "MINIO_API_PORT_OVERRIDE", "9100",
+            "MINIO_CONSOLE_PORT_OVERRIDE", "9101",
+            "MINIO_VERSION", "latest",
+            "MINIO_ROOT_USER", "root",
+            "MINIO_SERVICE_PORT", "9000",
+            "NODE1_ADMIN_PORT_OVERRIDE", "9071");
+    assertThat(ConfigLoader.foreignVariables(environment))
+        .containsExactly(
+            "MINIO_API_PORT_OVERRIDE has no effect: set S3_PORT_OVERRIDE",
+            "MINIO_CONSOLE_PORT_OVERRIDE has no effect: 'cluster node --help' lists the settings",
+            "MINIO_VERSION has no effect: 'cluster node --help' lists the settings");
+  }
+
+  @Test
   void unknownSettingIsRefusedWithASuggestion() throws IOException {
     file("election-timout = 300ms\n");
     assertThatThrownBy(this::load)
