@@ -71,8 +71,8 @@ public abstract class AbstractElection implements Election {
 
   /**
    * Returns the time at which the election timer expires. A follower or a candidate then tries to
-   * become the leader. A leader uses the timer to check its quorum, and always waits for exactly
-   * the minimum timeout.
+   * become the leader. A leader uses the timer to check that a majority still answers, and always
+   * waits for exactly the minimum timeout.
    *
    * <p>A server must never start an election before it has waited a whole {@link #timeout} for its
    * leader, or for the result of an election.
@@ -103,7 +103,8 @@ public abstract class AbstractElection implements Election {
    * <p>You can use {@code resetTimer(step)}, {@code step.becomeCandidate()}, {@code step.self()},
    * {@code step.sendNow(to, body)}, {@code step.sendAfterSync(to, body)}, {@code
    * electorate.members()}, {@code electorate.votes(id)}, {@code log.lastIndex()} and {@code
-   * log.lastTerm()}. {@code voteReply(granted)} shows how to build a message.
+   * log.lastTerm()}. A body begins with {@code Envelope.newBuilder()}, and {@code
+   * voteReply(granted)} shows how to build one.
    *
    * @param transfer whether the leader hands over its leadership and has asked for this election.
    *     The voters need to know that: {@code setLeadershipTransfer}
@@ -111,19 +112,21 @@ public abstract class AbstractElection implements Election {
   protected abstract void startElection(Step step, boolean transfer);
 
   /**
-   * Decides whether a candidate gets this server's vote, and answers it. The core has already
-   * applied the term rule, so the request is of the current term.
+   * Decides whether a candidate gets this server's vote, and answers it. The request is of the
+   * current term, because the given code has already compared the terms.
    *
    * <p>A server must never help two candidates to win one term, even if it crashes, or elect one
    * that may lack committed entries. It must never give a new vote against a leader that it still
-   * hears, unless that leader asked for the election ({@code getLeadershipTransfer()}). A lost
-   * answer must not cost a candidate its vote, and a voter must not compete with the candidate that
-   * it has just chosen.
+   * hears, unless that leader asked for the election ({@code RequestVote.getLeadershipTransfer()}).
+   * A lost answer must not cost a candidate its vote, and a voter must not compete with the
+   * candidate that it has just chosen.
    *
-   * <p>You can use {@code upToDate(lastLogTerm, lastLogIndex)}, {@code refuse(step, request)}
-   * (sends a no), {@code voteReply(granted)} (only builds an answer), {@code resetTimer(step)},
-   * {@code step.votedFor()}, {@code step.voteFor(candidate)}, {@code step.leaderHeardRecently()},
-   * {@code step.sendNow(to, body)} and {@code step.sendAfterSync(to, body)}.
+   * <p>You can use {@code message.getFrom()}, {@code message.getRequestVote()}, {@code
+   * upToDate(lastLogTerm, lastLogIndex)} (whether the candidate's log is good enough), {@code
+   * refuse(step, request)} (sends a no), {@code voteReply(granted)} (only builds an answer), {@code
+   * resetTimer(step)}, {@code step.votedFor()} (empty without a vote), {@code
+   * step.voteFor(candidate)}, {@code step.leaderHeardRecently()}, {@code step.sendNow(to, body)}
+   * and {@code step.sendAfterSync(to, body)}.
    */
   protected abstract void onRequestVote(Step step, Envelope message);
 
@@ -162,7 +165,8 @@ public abstract class AbstractElection implements Election {
    * <p>You can use {@link #preVoteTerm}, {@link #preVoteRound}, {@link #preVotes}, {@code
    * electorate.members()}, {@code electorate.votes(id)}, {@code log.lastIndex()}, {@code
    * log.lastTerm()}, {@code step.self()}, {@code step.currentTerm()}, and the ways to send: {@code
-   * step.sendNow(to, body)} and {@code step.sendAfterSync(to, body)}.
+   * step.sendNow(to, body)}, {@code step.sendNow(to, term, body)} and {@code step.sendAfterSync(to,
+   * body)}.
    */
   protected abstract void askForPreVotes(Step step);
 
@@ -172,9 +176,9 @@ public abstract class AbstractElection implements Election {
    * <p>The answer must never encourage a server that would depose a working leader, or that may
    * lack committed entries. The answer binds this server to nothing.
    *
-   * <p>You can use {@code grantPreVote(step, request)} and {@code refuse(step, request)}, which
-   * both send the answer, {@code upToDate(lastLogTerm, lastLogIndex)} and {@code
-   * step.leaderHeardRecently()}.
+   * <p>You can use {@code message.getPreVote()}, {@code grantPreVote(step, request)} and {@code
+   * refuse(step, request)}, which both send the answer, {@code upToDate(lastLogTerm, lastLogIndex)}
+   * and {@code step.leaderHeardRecently()}.
    */
   protected abstract void onPreVote(Step step, Envelope message);
 
@@ -187,7 +191,9 @@ public abstract class AbstractElection implements Election {
    * meantime must not disturb it.
    *
    * <p>You can use {@link #preVoteTerm}, {@link #preVoteRound}, {@link #preVotes}, {@code
-   * startElectionWithPreVotes(step)} and {@code step.leader()}.
+   * message.getFrom()}, {@code message.getTerm()}, {@code message.getPreVoteReply()}, {@code
+   * startElectionWithPreVotes(step)} (which does nothing without a quorum) and {@code
+   * step.leader()} (empty if unknown).
    */
   protected abstract void onPreVoteReply(Step step, Envelope message);
 

@@ -116,6 +116,22 @@ public final class CoreFixture {
     return sent(effects).stream().filter(m -> m.getBodyCase() == kind).toList();
   }
 
+  /** Returns the {@link #kinds} in words, for a student who does not know these records. */
+  public static List<String> actions(Effects effects) {
+    return kinds(effects).stream().map(CoreFixture::action).toList();
+  }
+
+  private static String action(String kind) {
+    return switch (kind) {
+      case "SaveHardState" -> "save the vote";
+      case "SendNow" -> "send at once";
+      case "SendAfterSync" -> "send after the sync";
+      case "RoleChanged" -> "report its role";
+      case "WriteLog" -> "write to the log";
+      default -> kind;
+    };
+  }
+
   /** Returns the kinds of the effects, in order, as the names of their records. */
   public static List<String> kinds(Effects effects) {
     return effects.list().stream().map(e -> e.getClass().getSimpleName()).toList();

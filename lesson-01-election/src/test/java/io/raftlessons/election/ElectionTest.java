@@ -2,6 +2,7 @@ package io.raftlessons.election;
 
 import static io.raftlessons.core.CoreFixture.MS;
 import static io.raftlessons.core.CoreFixture.T;
+import static io.raftlessons.core.CoreFixture.actions;
 import static io.raftlessons.core.CoreFixture.hardState;
 import static io.raftlessons.core.CoreFixture.heartbeat;
 import static io.raftlessons.core.CoreFixture.kinds;
@@ -77,8 +78,8 @@ class ElectionTest {
       assertThat(kinds(effects))
           .withFailMessage(
               "s1 became a candidate and did %s.\n"
-                  + "It should save its vote, send two requests after the sync, and change its role.",
-              kinds(effects))
+                  + "It should save its vote, send two requests after the sync, and report its role.",
+              actions(effects))
           .containsExactly("SaveHardState", "SendAfterSync", "SendAfterSync", "RoleChanged");
       expect(
           "s1 was in term 4 and became a candidate.",

@@ -1,8 +1,8 @@
 package io.raftlessons.election;
 
 import static io.raftlessons.core.CoreFixture.T;
+import static io.raftlessons.core.CoreFixture.actions;
 import static io.raftlessons.core.CoreFixture.heartbeat;
-import static io.raftlessons.core.CoreFixture.kinds;
 import static io.raftlessons.core.CoreFixture.preVote;
 import static io.raftlessons.core.CoreFixture.preVoteGranted;
 import static io.raftlessons.core.CoreFixture.preVoteReply;
@@ -48,9 +48,9 @@ class PreVoteTest {
           List.of("s2", "s3"));
       expect(
           "The timer of s1 expired in term 4.",
-          "The list of effects",
-          kinds(server.effects),
-          List.of("SendNow", "SendNow"));
+          "The list of its actions",
+          actions(server.effects),
+          List.of("send at once", "send at once"));
       for (SendNow send : server.effects.of(SendNow.class)) {
         expect(
             "The timer of s1 expired in term 4.",
@@ -280,9 +280,9 @@ class PreVoteTest {
 
       expect(
           "s1 is in term 4. s2 asked it for a pre-vote for term 5, in round 7.",
-          "The list of effects",
-          kinds(server.effects),
-          List.of("SendNow"));
+          "The list of its actions",
+          actions(server.effects),
+          List.of("send at once"));
       Envelope reply = server.sent(BodyCase.PRE_VOTE_REPLY).get(0);
       expect(
           "s1 is in term 4. s2 asked it for a pre-vote for term 5, in round 7.",

@@ -2,6 +2,7 @@ package io.raftlessons.election;
 
 import static io.raftlessons.core.CoreFixture.MS;
 import static io.raftlessons.core.CoreFixture.T;
+import static io.raftlessons.core.CoreFixture.actions;
 import static io.raftlessons.core.CoreFixture.hardState;
 import static io.raftlessons.core.CoreFixture.heartbeat;
 import static io.raftlessons.core.CoreFixture.kinds;
@@ -53,8 +54,8 @@ class VotingTest {
       assertThat(kinds(server.effects))
           .withFailMessage(
               "s1 granted a vote and did %s.\n"
-                  + "It should save the vote, answer after the sync, and report its new term.",
-              kinds(server.effects))
+                  + "It should save the vote, answer after the sync, and report its role.",
+              actions(server.effects))
           .containsExactly("SaveHardState", "SendAfterSync", "RoleChanged");
       expect(
           "s1 granted its vote to s2 in term 1.",

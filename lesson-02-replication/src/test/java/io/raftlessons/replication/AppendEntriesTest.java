@@ -1,5 +1,6 @@
 package io.raftlessons.replication;
 
+import static io.raftlessons.core.CoreFixture.actions;
 import static io.raftlessons.core.CoreFixture.kinds;
 import static io.raftlessons.course.Expectations.expect;
 import static io.raftlessons.replication.ReplicationFixture.entry;
@@ -126,10 +127,7 @@ class AppendEntriesTest {
     expect(f.got(), "The first index that it writes", write.from(), 2);
     expect(f.got(), "The list of entries that it writes", write.entries(), List.of(entry(2, 3)));
     expect(
-        f.got(),
-        "The list of events for its LogListeners",
-        f.heard,
-        List.of("truncated 2", "appended [2]"));
+        f.got(), "The list of changes to its log", f.heard, List.of("truncated 2", "appended [2]"));
   }
 
   /** Figure 2, AppendEntries step 3: any entry of a message can be the first that conflicts. */
@@ -274,8 +272,8 @@ class AppendEntriesTest {
     assertThat(kinds(f.effects))
         .withFailMessage(
             "s1 got a new entry and did %s.\n"
-                + "It should answer after the sync, write the entry, and report its leader.",
-            kinds(f.effects))
+                + "It should answer after the sync, write the entry, and report its role.",
+            actions(f.effects))
         .containsExactly("SendAfterSync", "WriteLog", "RoleChanged");
   }
 

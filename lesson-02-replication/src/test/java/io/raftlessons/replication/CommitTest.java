@@ -1,5 +1,6 @@
 package io.raftlessons.replication;
 
+import static io.raftlessons.core.CoreFixture.actions;
 import static io.raftlessons.core.CoreFixture.kinds;
 import static io.raftlessons.core.CoreFixture.servers;
 import static io.raftlessons.course.Expectations.expect;
@@ -91,7 +92,7 @@ class CommitTest {
         .withFailMessage(
             "s1 became the leader and did %s.\n"
                 + "It should send at once, write the no-op, and report its role.",
-            kinds(f.effects))
+            actions(f.effects))
         .containsOnly("SendNow", "WriteLog", "RoleChanged");
   }
 

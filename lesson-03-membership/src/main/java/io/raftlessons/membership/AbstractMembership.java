@@ -101,8 +101,8 @@ public abstract class AbstractMembership implements Membership, PeerListener {
    * vote or hands over its leadership, leaves changes to its successor.
    *
    * <p>You can use {@link #changes} (the requested changes), {@link #history} (the configurations
-   * in the log), {@link #replication}, {@link #transfer} (of the leadership) and {@code step}. Page
-   * 3.1 lists their methods.
+   * in the log), {@link #replication}, {@link #transfer} (an operator's request to hand over the
+   * leadership) and {@code step}. Page 3.1 lists their methods.
    */
   protected abstract boolean mayChange(Step step);
 
@@ -110,10 +110,11 @@ public abstract class AbstractMembership implements Membership, PeerListener {
    * Keeps the configuration of a server up to date when its log has grown by these entries. Called
    * on leaders and followers.
    *
-   * <p>A server must never count votes or copies by an outdated configuration. The other parts
-   * expect one notice for each call that changes the configuration, and none otherwise.
+   * <p>A server must never count votes or copies by an outdated configuration. The other parts of
+   * the server, such as the election, expect one notice for each call that changes the
+   * configuration, and none otherwise.
    *
-   * <p>You can use {@code entry.getType()}, {@code use(entry)}, which adopts the configuration of
+   * <p>You can use {@code Entry.getType()}, {@code use(entry)}, which adopts the configuration of
    * an entry, and {@code configurationChanged(step)}, which sends the notice.
    */
   @Override
@@ -126,8 +127,8 @@ public abstract class AbstractMembership implements Membership, PeerListener {
    * <p>A configuration must never outlive its entry. The other parts expect a notice only if the
    * configuration has changed.
    *
-   * <p>You can use {@code history.truncate(from)} and {@code configurationChanged(step)}, which
-   * sends the notice.
+   * <p>You can use {@code history.truncate(from)}, which returns whether it has forgotten a
+   * configuration, and {@code configurationChanged(step)}, which sends the notice.
    */
   @Override
   public abstract void truncated(Step step, long from);
@@ -135,21 +136,25 @@ public abstract class AbstractMembership implements Membership, PeerListener {
   /**
    * Ends the leadership of a leader that has lost its vote, when the time has come. Called on every
    * server, in any role, after each commit. The group should get its next leader without waiting
-   * for a timeout, and a running transfer has already chosen that successor.
+   * for a timeout. The message {@code TimeoutNow} serves that purpose: its receiver starts an
+   * election at once. If an operator has asked this leader to hand over its leadership, that
+   * transfer has already chosen the successor.
    *
    * <p>The leader must never leave while its removal could still be lost, and never cause a split
    * vote.
    *
    * <p>You can use {@code history.latestIndex()} and {@code history.committedIndex()} (the indexes
    * of two configurations), {@code history.votes(id)}, {@code transfer.underWay()}, {@code
-   * transfer.target()}, {@code mostAdvanced(step)}, {@code sendTimeoutNow(step, target)}, {@code
-   * step.role()}, {@code step.self()} and {@code step.becomeFollower()}.
+   * transfer.target()}, {@code mostAdvanced(step)} (the voter with the most complete log, if there
+   * is one), {@code sendTimeoutNow(step, target)}, {@code step.role()}, {@code step.self()} and
+   * {@code step.becomeFollower()}.
    */
   protected abstract void leaveIfRemoved(Step step);
 
   /**
    * Judges whether a new server is {@code CAUGHT_UP}, still {@code CATCHING_UP}, or {@code
-   * TOO_SLOW}. Called at the end of each turn. This method also starts the rounds, of which a
+   * TOO_SLOW}. The server copies the log in rounds, each up to the leader's last index at the start
+   * of that round. Called at the end of each turn. This method also starts the rounds, of which a
    * server gets at most {@code Staging.MOST_ROUNDS}. A round may be over as soon as it starts.
    *
    * <p>A server that would delay commits by an election timeout or more must never get its vote. A
@@ -186,8 +191,8 @@ public abstract class AbstractMembership implements Membership, PeerListener {
    * not end the transfer, but the target gets only one {@code TimeoutNow} per heartbeat interval.
    *
    * <p>You can use {@code transfer.target()}, {@code matchIndex(id)}, {@code sendTimeoutNow(step,
-   * target)}, {@link #timeoutNowAt}, {@code log.lastIndex()}, {@code step.now()} and {@code
-   * config.heartbeatNanos()}.
+   * target)}, {@link #timeoutNowAt} (the earliest time for the next message), {@code
+   * log.lastIndex()}, {@code step.now()} and {@code config.heartbeatNanos()}.
    */
   protected abstract void handOver(Step step);
 
@@ -199,8 +204,9 @@ public abstract class AbstractMembership implements Membership, PeerListener {
    * to do so, or at the request of a server that is not its leader.
    *
    * <p>You can use {@code election.campaign(step, transfer)}, whose flag marks a transfer, {@code
-   * mayLead(step, from)}, {@code step.role()} and {@code step.self()}. The right to campaign needs
-   * both {@code history.votes(id)} and {@code history.mayCampaign(id)}.
+   * mayLead(step, from)} (whether the sender may be the leader of this term), {@code step.role()}
+   * and {@code step.self()}. The right to campaign needs both {@code history.votes(id)} and {@code
+   * history.mayCampaign(id)}.
    */
   protected abstract void onTimeoutNow(Step step, String from);
 

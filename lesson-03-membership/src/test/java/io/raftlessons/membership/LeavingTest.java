@@ -167,7 +167,7 @@ class LeavingTest {
         .containsExactly("s3");
     assertThat(f.transfer.saidIn(2))
         .withFailMessage(
-            "s1 sent TimeoutNow in term 2. transfer.saidIn(2) is false, but should be true.")
+            "s1 sent TimeoutNow, but has no record of that. It should send the message with sendTimeoutNow.")
         .isTrue();
   }
 

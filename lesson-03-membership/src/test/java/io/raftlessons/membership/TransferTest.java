@@ -2,6 +2,7 @@ package io.raftlessons.membership;
 
 import static io.raftlessons.core.CoreFixture.MS;
 import static io.raftlessons.core.CoreFixture.T;
+import static io.raftlessons.core.CoreFixture.actions;
 import static io.raftlessons.course.Expectations.expect;
 import static io.raftlessons.membership.MembershipFixture.configuration;
 import static io.raftlessons.membership.MembershipFixture.group;
@@ -296,8 +297,8 @@ class TransferTest {
         .isEqualTo(term);
     expect(
         "s1 got a TimeoutNow that it must ignore.",
-        "The list of effects",
-        f.effects.list(),
+        "The list of its actions",
+        actions(f.effects),
         List.of());
   }
 

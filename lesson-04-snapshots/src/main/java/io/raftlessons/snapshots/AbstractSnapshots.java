@@ -78,8 +78,9 @@ public abstract class AbstractSnapshots implements Snapshots, LogListener {
    *
    * <p>The log must never lose an entry that this server or a follower still needs.
    *
-   * <p>You can use {@code keepNewest(meta)}, {@code neededBehind(step, newest)} and {@code
-   * replication.compact(step, index)}, which deletes the log up to and including an index.
+   * <p>You can use {@code keepNewest(meta)}, {@code neededBehind(step, newest)} (the index after
+   * which followers that are catching up need the log) and {@code replication.compact(step,
+   * index)}, which deletes the log up to and including an index.
    *
    * @param trailing how many of the last entries that the snapshot contains must stay in the log
    */
@@ -107,7 +108,8 @@ public abstract class AbstractSnapshots implements Snapshots, LogListener {
    *
    * <p>You can use {@link #latest}, {@code config.electionTimeoutNanos()}, {@code
    * outgoing.put(peer, transfer)} with a {@code new Outgoing(meta, patienceNanos)}, {@code
-   * ask(step, peer, sending)} and {@code send(step, peer, sending, data)}.
+   * ask(step, peer, sending)} (asks how many bytes the follower has) and {@code send(step, peer,
+   * sending, data)} (sends a chunk).
    */
   @Override
   public abstract void fellBehind(Step step, String peer);
@@ -129,9 +131,10 @@ public abstract class AbstractSnapshots implements Snapshots, LogListener {
       Step step, String to, SnapshotMeta meta, long offset, ByteString data);
 
   /**
-   * Continues or ends a transfer when the follower answers. The answer has the {@code id} of a
-   * snapshot, and says how many bytes the follower has ({@code offset}) or that it has {@code
-   * installed} the snapshot. Answers can arrive late or twice.
+   * Continues or ends a transfer when the follower answers. The answer has the id of a snapshot
+   * ({@code reply.getId()}), and says how many bytes the follower has ({@code reply.getOffset()})
+   * or that it has installed the snapshot ({@code reply.getInstalled()}). Answers can arrive late
+   * or twice.
    *
    * <p>An answer must never affect the transfer of another snapshot. The leader must never count
    * entries that the follower does not have.
@@ -139,25 +142,27 @@ public abstract class AbstractSnapshots implements Snapshots, LogListener {
    * <p>You can use {@code outgoing.get(peer)}, {@code outgoing.remove(peer)}, {@code
    * Outgoing.meta()}, {@code Outgoing.answered(next, now)} and {@code step.now()}. {@link
    * #outgoing} must hold a transfer only while it runs. The follower gets no entries until the call
-   * of {@code replication.snapshotEnded(step, peer, installed)}.
+   * of {@code replication.snapshotEnded(step, peer, installedIndex)}.
    */
   protected abstract void onReply(Step step, String from, InstallSnapshotReply reply);
 
   /**
    * Handles a chunk of a snapshot, or the leader's question how much of it this follower has. The
-   * core has already applied the term rule. While the disk or the state machine works on a
-   * snapshot, the answer is left to {@link #chunkStored} and {@link #restored}, and the leader asks
-   * again if it gets none.
+   * given code has already compared the terms. The disk stores each chunk, and the state machine
+   * then restores the whole snapshot, which replaces its state. While either works, other methods
+   * will answer when that work ends, and the leader asks again if it gets none.
    *
    * <p>A snapshot must never take back what is committed here, or keep the leader sending what this
    * follower does not need. Stored bytes must never have gaps, repeat or mix two snapshots. A
    * running restore must never be disturbed.
    *
    * <p>You can use {@code installed(step, leader, meta)} and {@code reply(step, leader, meta,
-   * offset)} to answer, {@code replication.commitIndex()}, and {@code step.emit(effect)} with a
-   * {@code new StoreChunk(meta, offset, data)} to write. {@link #incoming} is null or a {@code new
-   * Incoming(meta)}, which has {@code isSame(other)}, {@code takes(at, bytes)}, {@code storing()},
-   * {@code offset()}, {@code isWaiting()} and {@code isRestoring()}.
+   * offset)} to answer, {@code replication.commitIndex()}, {@code install.getMeta()}, {@code
+   * install.getOffset()} and {@code install.getData()}. {@code step.emit(effect)} requests work
+   * that happens after this turn: a {@code new StoreChunk(meta, offset, data)} writes a chunk.
+   * {@link #incoming} is null or a {@code new Incoming(meta)}, which has {@code
+   * incoming.isSame(other)}, {@code incoming.takes(at, bytes)}, {@code incoming.storing()}, {@code
+   * incoming.offset()}, {@code incoming.isWaiting()} and {@code incoming.isRestoring()}.
    */
   protected abstract void onInstallSnapshot(Step step, String leader, InstallSnapshot install);
 
@@ -172,9 +177,11 @@ public abstract class AbstractSnapshots implements Snapshots, LogListener {
    *
    * <p>You can use {@code replyToLeader(step, reply)} with {@code progress(meta, offset)}, {@code
    * keepNewest(meta)}, {@code chunk.data()}, {@code replication.commitIndex()}, {@code
-   * replication.restoring(step)}, and {@code step.emit(effect)} with a {@code new Restore(meta)}.
-   * {@link #incoming} is null without a transfer, and has {@code meta()}, {@code offset()}, {@code
-   * isStoring(chunk)}, {@code stored(bytes)}, {@code isWhole()} and {@code restoring()}.
+   * replication.restoring(step)} (holds entries back from the state machine), and {@code
+   * step.emit(effect)} with a {@code new Restore(meta)}, which loads the snapshot into the state
+   * machine. {@link #incoming} is null without a transfer, and has {@code incoming.meta()}, {@code
+   * incoming.offset()}, {@code incoming.isStoring(chunk)}, {@code incoming.stored(bytes)}, {@code
+   * incoming.isWhole()} and {@code incoming.restoring()}.
    */
   @Override
   public abstract void chunkStored(Step step, StoreChunk chunk);

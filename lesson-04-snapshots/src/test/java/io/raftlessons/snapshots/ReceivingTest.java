@@ -390,7 +390,7 @@ class ReceivingTest {
         0);
     f.append(4, 3, 1, 6, entry(4, 4), entry(5, 4), entry(6, 4));
     f.expect(
-        "The number of its Apply effects during a restore",
+        "The number of times that it applies entries during a restore",
         f.effects.of(LogEffect.Apply.class).size(),
         0);
     f.restored(meta(5, 4));

@@ -211,8 +211,16 @@ final class SnapshotsFixture {
 
   /** Fails the test unless the last step has this many effects of a kind. */
   void expectEffects(Class<? extends Effect> kind, int count) {
-    expect(
-        "The number of its " + kind.getSimpleName() + " effects", effects.of(kind).size(), count);
+    String counted =
+        switch (kind.getSimpleName()) {
+          case "LoadChunk" -> "chunks that it reads from its disk";
+          case "StoreChunk" -> "chunks that it writes";
+          case "Restore" -> "snapshots that it begins to restore";
+          case "ResetLog" -> "times that it discards its whole log";
+          case "TakeAnother" -> "new snapshots that it asks its state machine for";
+          default -> "its " + kind.getSimpleName() + " effects";
+        };
+    expect("The number of " + counted, effects.of(kind).size(), count);
   }
 
   /** Fails the test unless the last step has applied exactly these entries. */

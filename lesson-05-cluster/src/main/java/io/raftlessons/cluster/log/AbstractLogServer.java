@@ -64,10 +64,13 @@ public abstract class AbstractLogServer implements LogServer {
    * must never acknowledge a record, or a new copy, that a crash could erase. An answer that needs
    * nothing more from the disk does not wait for it.
    *
-   * <p>You can use {@code append(step, segment, copy, store, known)}, {@code answer(store, state,
-   * tail, gap)}, {@code step.send(to, message)}, {@code step.sendAfterSync(to, message)} and {@code
-   * step.now()}. The copy has {@code sealed()}, {@code tail()}, {@code persistedTail()}, {@code
-   * onDisk()}, {@code heardWriter(now)} and {@code committed(lsn)}.
+   * <p>You can use {@code message.getSegment()} and {@code message.getStore()}, which has {@code
+   * Store.getFirst()}, {@code Store.getRecordsCount()} and {@code Store.getCommit()}. {@code
+   * append(step, segment, copy, store, known)} adds the records except the first {@code known}
+   * ones. To answer, use {@code answer(message, state, tail, gap)} with {@code step.send(to,
+   * message)} or {@code step.sendAfterSync(to, message)}. The copy has {@code copy.sealed()},
+   * {@code copy.tail()}, {@code copy.persistedTail()}, {@code copy.onDisk()}, {@code
+   * copy.committed(lsn)}, and {@code copy.heardWriter(now)} for the time {@code step.now()}.
    */
   protected abstract void store(LogStep step, String from, SegmentMessage message, StoredCopy copy);
 
@@ -78,10 +81,10 @@ public abstract class AbstractLogServer implements LogServer {
    * <p>A writer that is alive must never be deposed, except by itself. A copy must never grow after
    * it has reported its length, even after a crash, and a sealed copy never refuses.
    *
-   * <p>You can use {@code seal(step, segment, copy)}, the answers {@code lengthOf(copy, request)}
-   * and {@code refusal(request)}, {@code copy.sealed()}, {@code copy.writerHeardAt()}, {@code
-   * copy.begin().getWriter()}, {@code config.electionTimeoutNanos()}, {@code step.now()}, {@code
-   * step.send(to, message)} and {@code step.sendAfterSync(to, message)}.
+   * <p>You can use {@code message.getSegment()}, {@code seal(step, segment, copy)}, the answers
+   * {@code lengthOf(copy, message)} and {@code refusal(message)}, {@code copy.sealed()}, {@code
+   * copy.writerHeardAt()}, {@code copy.begin().getWriter()}, {@code config.electionTimeoutNanos()},
+   * {@code step.now()}, {@code step.send(to, message)} and {@code step.sendAfterSync(to, message)}.
    */
   protected abstract void onSeal(
       LogStep step, String from, SegmentMessage message, StoredCopy copy);

@@ -137,14 +137,15 @@ public abstract class AbstractSegmentOpener implements SegmentOpener {
 
   /**
    * Returns the LSN at which the new segment begins. Earlier records stay in the last segment, and
-   * later ones are copied, so a higher result saves work. After a manual recovery, the commit of
-   * the only copy can be below the base of its segment, or above its tail.
+   * later ones are copied, so a higher result saves work. After an operator has recovered a cluster
+   * from a single node, the commit of the only copy can be below the base of its segment, or above
+   * its tail.
    *
    * <p>A record must never stay behind unless it is certainly on enough copies. The new segment
    * never begins before the last one, or leaves a gap after the records that exist.
    *
-   * <p>You can use {@link #sealed}, whose answers have {@code getCommit()}, {@code tail()} and
-   * {@code last.base()}.
+   * <p>You can use {@link #sealed}, whose answers have {@code Sealed.getCommit()}, and also {@code
+   * tail()} and {@code last.base()}.
    */
   protected abstract long firstToCopy(Segment last);
 
@@ -153,7 +154,8 @@ public abstract class AbstractSegmentOpener implements SegmentOpener {
    *
    * <p>A record that the old leader may have acknowledged must never be lost.
    *
-   * <p>You can use {@link #sealed}, which is not empty, and whose answers have {@code getTail()}.
+   * <p>You can use {@link #sealed}, which is not empty, and whose answers have {@code
+   * Sealed.getTail()}.
    */
   protected abstract long tail();
 
@@ -164,7 +166,7 @@ public abstract class AbstractSegmentOpener implements SegmentOpener {
    * <p>A record must never be left on fewer nodes than its commit needed.
    *
    * <p>You can use {@code copiesToCommit()} and {@link #sealed}, whose answers have {@code
-   * getInSnapshots()}.
+   * Sealed.getInSnapshots()}.
    */
   protected abstract long inSnapshots();
 

@@ -134,8 +134,8 @@ public abstract class AbstractSequencer implements Sequencer {
    * <p>The result must never be a value that too few copies have reached, or rely on a copy that
    * the chain does not name.
    *
-   * <p>You can use {@code counted()} and {@code led.copiesToCommit()}. {@link #led} is null until
-   * this node leads.
+   * <p>You can use {@code counted()} (the copies that the chain names) and {@code
+   * led.copiesToCommit()}. {@link #led} is null until this node leads.
    */
   protected abstract long highestOfEnough(ToLongFunction<CopyProgress> value);
 
@@ -147,13 +147,14 @@ public abstract class AbstractSequencer implements Sequencer {
    * wait for the next heartbeat.
    *
    * <p>You can use {@link #reads}, {@code new PendingRead(since, index, ready)}, the field {@code
-   * commit}, {@code step.now()} and {@link #copies}, whose values have {@code sendSoon()}.
+   * commit}, {@code step.now()} and {@link #copies}, whose values have {@code
+   * CopyProgress.sendSoon()}.
    */
   protected abstract void await(LogStep step, LongConsumer ready);
 
   /**
-   * Answers all waiting reads that are safe by now. The function {@code ready} of a read takes the
-   * read's {@code index}.
+   * Answers all waiting reads that are safe by now. The function {@code PendingRead.ready()} of a
+   * read takes its {@code PendingRead.index()}.
    *
    * <p>A read must never be answered twice, or if another node may have been the leader when it
    * arrived.
@@ -169,7 +170,7 @@ public abstract class AbstractSequencer implements Sequencer {
    * <p>The result must never be a time at which another node may already have opened a segment.
    *
    * <p>You can use {@code highestOfEnough(value)} and the fields of {@code CopyProgress}, such as
-   * {@code sentAt} and {@code openAt}.
+   * {@code CopyProgress.sentAt} and {@code CopyProgress.openAt}.
    */
   @Override
   public abstract long confirmedAt();

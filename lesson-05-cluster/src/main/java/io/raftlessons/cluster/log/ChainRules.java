@@ -15,8 +15,8 @@ public interface ChainRules {
   int copiesToCommit(int nodes);
 
   /**
-   * Returns how many copies of a segment a new leader seals. Each copy more than necessary makes
-   * the partition wait for a node that may be down.
+   * Returns how many copies of a segment a new leader seals, so that they accept no more records.
+   * Each copy more than necessary makes the partition wait for a node that may be down.
    *
    * <p>Afterwards the old writer must never commit another record, and no committed record may be
    * missing from all sealed copies.
