@@ -161,15 +161,4 @@ public record Assignment(
   public boolean isSolvedIn(Path file, List<String> lines) {
     return methods.stream().anyMatch(method -> method.isIn(file, lines));
   }
-
-  /** Returns the methods to write, with their descriptions. */
-  public List<String> task() throws IOException {
-    List<String> lines = new ArrayList<>();
-    lines.add("Exercise %s: %s. %s".formatted(id, title, summary()));
-    for (ExerciseMethod method : methods) {
-      lines.add("");
-      lines.addAll(method.plainContract());
-    }
-    return lines;
-  }
 }

@@ -22,6 +22,9 @@ import java.util.function.Predicate;
 public final class OwnRaftFiles {
   public static final String MY_RAFT = "MyRaft.java";
 
+  /** The simple names of the classes that the stages grade. */
+  public static final List<String> MAIN_CLASSES = List.of("MyRaft", "MyStore", "MyIngress", "MyArchive");
+
   private static final String PACKAGE = "io.raftlessons.emptypage";
 
   /** The code of the starters of lessons 1 and 2 from the name of the class on. */

@@ -36,16 +36,12 @@ public final class Starter {
    */
   public static List<String> start(String which) throws IOException {
     List<Assignment> all = Assignment.of(Lesson.current());
-    List<String> lines = new ArrayList<>();
     if (!which.equals("--all")) {
       Assignment exercise = Assignment.find(all, Assignment.knownId(which).toString());
-      lines.addAll(exercise.task());
       all = List.of(exercise);
     }
     List<String> changed = add(all);
-    lines.addAll(
-        changed.isEmpty() ? List.of("Your files already contain these methods.") : changed);
-    return lines;
+    return changed.isEmpty() ? List.of("Your files already contain these methods.") : changed;
   }
 
   /**

@@ -7,7 +7,9 @@ import io.raftlessons.course.exercise.Assignment;
 import io.raftlessons.course.exercise.CompilerErrors;
 import io.raftlessons.course.exercise.Starter;
 import io.raftlessons.course.exercise.StudentCode;
+import io.raftlessons.course.exercise.TaskText;
 import io.raftlessons.course.grading.Score.Line;
+import io.raftlessons.course.lab.launcher.LastReport;
 import io.raftlessons.course.testrun.Grade;
 import io.raftlessons.course.testrun.Grade.State;
 import io.raftlessons.course.testrun.OnlySelected;
@@ -18,7 +20,6 @@ import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -75,11 +76,13 @@ public final class GradeLesson {
     GradeReport report = report(first -> first.lines().forEach(progress::println));
     if (StudentImplementation.isInClone()) {
       shown.save(report.red().isEmpty() ? "" : report.red().get(0).test().id());
+      record(report);
     }
     if (report.score().isPresent()) {
       Path directory = Path.of("target/score").toAbsolutePath();
       ScoreFiles.write(directory, report.score().get(), report.lines());
     }
+    unwrittenTask().forEach(out::println);
     withProgress(report).forEach(out::println);
     if (!report.rows().isEmpty()) {
       GraderWarnings.ofTime(Duration.ofNanos(System.nanoTime() - start)).forEach(out::println);
@@ -92,10 +95,44 @@ public final class GradeLesson {
     if (report.score().isEmpty() || !StudentImplementation.isInClone()) {
       return report.lines();
     }
-    Lesson lesson = Lesson.current();
-    List<String> exercises = Assignment.of(lesson).stream().map(Assignment::id).toList();
-    boolean hasBegun = !report.passed() || !StudentCode.allOpen().containsAll(exercises);
-    return new CourseProgress(lesson).addTo(report.lines(), hasBegun);
+    return new CourseProgress(Lesson.current()).addTo(report.lines(), hasBegun(report));
+  }
+
+  private static boolean hasBegun(GradeReport report) throws IOException {
+    List<String> exercises = Assignment.of(Lesson.current()).stream().map(Assignment::id).toList();
+    return !report.passed() || !StudentCode.allOpen().containsAll(exercises);
+  }
+
+  /**
+   * Returns the task of the exercise that is graded alone; empty once the student has written it.
+   */
+  private static List<String> unwrittenTask() throws IOException {
+    for (Assignment exercise : Assignment.of(Lesson.current())) {
+      if (exercise.id().equals(System.getProperty("ex"))
+          && StudentCode.allOpen().contains(exercise.id())) {
+        return TaskText.of(exercise);
+      }
+    }
+    return List.of();
+  }
+
+  /** Records the report, unless a reader of the book has only asked for the progress. */
+  private static void record(GradeReport report) throws IOException {
+    if (!report.rows().isEmpty() && hasBegun(report)) {
+      LastReport.recordExercises(System.getProperty("ex", ""), exerciseForHint(report));
+    }
+  }
+
+  /** Returns the exercise at fault, or else the first unwritten one, or else the graded one. */
+  private static String exerciseForHint(GradeReport report) throws IOException {
+    if (!report.red().isEmpty()) {
+      return System.getProperty("ex", report.red().get(0).exercise());
+    }
+    return Assignment.of(Lesson.current()).stream()
+        .map(Assignment::id)
+        .filter(StudentCode.allOpen()::contains)
+        .findFirst()
+        .orElse(System.getProperty("ex", ""));
   }
 
   /** Grades the lesson like {@link #run}, but prints nothing and writes no score. */
@@ -118,9 +155,7 @@ public final class GradeLesson {
     CompilerErrors.check(lesson);
     if (exercise != null && StudentCode.allOpen().contains(exercise)) {
       Assignment assignment = Assignment.find(Assignment.of(lesson), exercise);
-      List<String> lines = new ArrayList<>(assignment.task());
-      lines.addAll(List.of("", Starter.next(assignment)));
-      return GradeReport.ofText(false, lines);
+      return GradeReport.ofText(false, List.of(Starter.next(assignment)));
     }
     String names = System.getProperty("test", "");
     if (!names.isEmpty()) {

@@ -8,6 +8,8 @@ import io.raftlessons.course.bugs.ZooJvm;
 import io.raftlessons.course.compiler.MutantCompiler;
 import io.raftlessons.course.compiler.MutantLoader;
 import io.raftlessons.course.exercise.OwnClass;
+import io.raftlessons.course.exercise.OwnRaftFiles;
+import io.raftlessons.course.exercise.StudentPart;
 import io.raftlessons.course.grading.AllowedInSubmissions;
 import io.raftlessons.course.testrun.Outcome;
 import io.raftlessons.course.testrun.Outcome.Colour;
@@ -192,8 +194,8 @@ public final class Hunt {
     return false;
   }
 
-  private static Map<String, byte[]> compile(
-      Path exercises, List<Path> files, List<String> problems) throws IOException {
+  private Map<String, byte[]> compile(Path exercises, List<Path> files, List<String> problems)
+      throws IOException {
     Map<String, byte[]> classes = new TreeMap<>();
     try (MutantCompiler compiler = new MutantCompiler()) {
       for (Path file : files) {
@@ -207,11 +209,26 @@ public final class Hunt {
                   what -> problems.add(name + " uses " + what + ", which is not allowed"),
                   () -> classes.putAll(compiled));
         } catch (DoesNotCompileException e) {
-          problems.add(name + " does not compile: " + e.getMessage());
+          problems.add(name + whyNotCompiled(String.valueOf(e.getMessage())));
         }
       }
     }
     return classes;
+  }
+
+  /** The hunt compiles a test without the student's classes, so a correct test may not compile. */
+  private String whyNotCompiled(String errors) throws IOException {
+    List<String> studentsClasses = new ArrayList<>(OwnRaftFiles.MAIN_CLASSES);
+    StudentPart.of(lesson).forEach(part -> studentsClasses.add(part.name()));
+    return Stream.of(errors.split("\\W+"))
+        .filter(studentsClasses::contains)
+        .findFirst()
+        .map(
+            type ->
+                " tests your "
+                    + type
+                    + ", but the known bugs are in our server. Use the fixtures of this lesson's tests")
+        .orElse(" does not compile: " + errors);
   }
 
   private static Optional<String> refused(Map<String, byte[]> classes) {

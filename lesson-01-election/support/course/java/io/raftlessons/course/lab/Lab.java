@@ -12,9 +12,11 @@ import io.raftlessons.course.exercise.ExerciseMethod;
 import io.raftlessons.course.exercise.Hints;
 import io.raftlessons.course.exercise.OwnClass;
 import io.raftlessons.course.exercise.Starter;
+import io.raftlessons.course.exercise.TaskText;
 import io.raftlessons.course.grading.GradeLesson;
 import io.raftlessons.course.grading.GradeRun;
 import io.raftlessons.course.lab.launcher.BuildLease;
+import io.raftlessons.course.lab.launcher.LastReport;
 import io.raftlessons.course.lab.launcher.Launcher;
 import io.raftlessons.course.story.StoryReport;
 import io.raftlessons.course.testrun.TestTimeLimit;
@@ -82,7 +84,7 @@ public final class Lab {
     SubmissionCommands submissions = new SubmissionCommands(Lesson.current(), System.out);
     switch (args.isEmpty() ? "" : args.get(0)) {
       case "start":
-        Starter.start(args.get(1)).forEach(System.out::println);
+        start(args.get(1));
         return true;
       case "solution":
         return solution(args.get(1), args.contains("--now"));
@@ -119,12 +121,26 @@ public final class Lab {
         return true;
       case "reference":
         return LabTests.named(args.subList(1, args.size()));
+      case "test":
+        return check(
+            args, System.out); // Our tests run first, so no grading may reuse their classes.
       case "rehearse":
         return rehearse();
       default:
         GradeRun.useLoadedClassesOnce();
         return check(args, System.out);
     }
+  }
+
+  /** Adds the methods of one exercise or of all to the student's files. */
+  private static void start(String which) throws IOException {
+    List<String> changes = Starter.start(which);
+    if (which.equals("--all")) {
+      LastReport.recordExercises("", Assignment.of(Lesson.current()).get(0).id());
+    } else {
+      TaskText.of(exercise(which)).forEach(System.out::println);
+    }
+    changes.forEach(System.out::println);
   }
 
   /**

@@ -8,6 +8,7 @@ import io.raftlessons.course.lab.launcher.LessonSuite;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.lang.reflect.Modifier;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.platform.commons.support.ReflectionSupport;
@@ -32,6 +33,7 @@ record NamedTestCommand(Lesson lesson, PrintStream out) {
       throw new UsageException("name a test class or a method, as in ./lab test MyRaftTest");
     }
     ListedRun run = new ListedRun(out::println);
+    List<String> ours = new ArrayList<>();
     for (String name : all) {
       int before = run.size();
       TestNames names = TestNames.of(name);
@@ -39,9 +41,11 @@ record NamedTestCommand(Lesson lesson, PrintStream out) {
       for (OwnTest test : own) {
         out.println("Your test: " + test.file());
         CompiledOwnTest.compileAndRun(test, names, run);
+        OwnTestReport.earlierSubject(test).ifPresent(note -> out.println("Warning: " + note));
       }
       if (own.isEmpty() || name.contains("*")) {
         runOurs(names, run);
+        ours.add(name);
       }
       if (run.size() == before) {
         throw new UsageException(
@@ -50,6 +54,11 @@ record NamedTestCommand(Lesson lesson, PrintStream out) {
       }
     }
     out.println(run.count());
+    if (!ours.isEmpty() && !StudentImplementation.isChosen()) {
+      new ExerciseVerdict(lesson)
+          .failure(TestNames.of(String.join(",", ours)))
+          .ifPresent(out::println);
+    }
     return !run.hasFailure();
   }
 

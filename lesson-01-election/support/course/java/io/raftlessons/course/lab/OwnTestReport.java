@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Runs a student's own tests after our checks of the same class. They change no score. */
@@ -77,7 +78,7 @@ record OwnTestReport(Lesson lesson, Consumer<String> out) {
 
   /** Keeps the three independent parts of lesson 5 apart if the command names a stage. */
   private static boolean belongsTo(String command, OwnTest test) {
-    List<String> all = List.of("MyRaft", "MyStore", "MyIngress", "MyArchive");
+    List<String> all = OwnRaftFiles.MAIN_CLASSES;
     List<String> checked =
         switch (command) {
           case "raft" -> all;
@@ -90,23 +91,53 @@ record OwnTestReport(Lesson lesson, Consumer<String> out) {
 
   /** Returns the tests of the Raft that counts, and names those of its previous copy. */
   private List<OwnTest> ofRaft() throws IOException {
-    List<OwnTest> tests = new ArrayList<>(ofRaft(lesson));
+    List<OwnTest> tests = new ArrayList<>();
+    List<String> names = new ArrayList<>();
+    for (OwnTest test : ofRaft(lesson)) {
+      names.add(test.name());
+      earlierSubject(test)
+          .ifPresentOrElse(note -> out.accept("Not run: " + note), () -> tests.add(test));
+    }
     List<Lesson> lessons = Lesson.in(lesson.directory().resolveSibling(""));
     int index = lessons.indexOf(lesson);
     if (index < 1 || !StudentImplementation.isInClone()) {
       return tests;
     }
-    List<String> names = tests.stream().map(OwnTest::name).toList();
     for (OwnTest earlier : ofRaft(lessons.get(index - 1))) {
-      if (countsLesson1()) {
+      if (countsLesson1(lesson)) {
         tests.add(earlier);
       } else if (!names.contains(earlier.name())) {
         out.accept(
-            "Not run: your %s tests the Raft of lesson %s. Copy it into the package of this lesson's MyRaft."
-                .formatted(earlier.name(), earlier.lesson().number()));
+            "Not run: your %s tests the Raft of lesson %s. Copy it beside this lesson's MyRaft, and begin it with '%s'"
+                .formatted(earlier.name(), earlier.lesson().number(), packageLine(lesson)));
       }
     }
     return tests;
+  }
+
+  /** Returns advice if a test, such as a copy, uses only the Raft of an earlier lesson. */
+  static Optional<String> earlierSubject(OwnTest test) throws IOException {
+    List<Path> subjects =
+        test.sources().stream()
+            .map(source -> Path.of(source.path()))
+            .filter(
+                file ->
+                    OwnRaftFiles.MAIN_CLASSES.stream()
+                        .anyMatch(name -> file.endsWith(name + ".java")))
+            .toList();
+    if (subjects.isEmpty()
+        || subjects.stream().anyMatch(file -> file.startsWith(test.lesson().directory()))
+        || !StudentImplementation.isInClone()
+        || countsLesson1(test.lesson())) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "your %s tests the MyRaft of an earlier lesson. Begin it with '%s', and import no other MyRaft."
+            .formatted(test.name(), packageLine(test.lesson())));
+  }
+
+  private static String packageLine(Lesson lesson) {
+    return "package " + new OwnRaftFiles(lesson.number()).packagePath().replace('/', '.') + ";";
   }
 
   private static List<OwnTest> ofRaft(Lesson lesson) throws IOException {
@@ -114,7 +145,7 @@ record OwnTestReport(Lesson lesson, Consumer<String> out) {
   }
 
   /** Returns whether lesson 2 checks the MyRaft of lesson 1, because its own is unchanged. */
-  private boolean countsLesson1() throws IOException {
+  private static boolean countsLesson1(Lesson lesson) throws IOException {
     if (!lesson.number().equals("2")) {
       return false;
     }

@@ -82,6 +82,7 @@ public abstract class OwnTestSuite {
     List<String> report = new ArrayList<>(List.of("Your test: " + test.file()));
     ListedRun run = new ListedRun(report::add);
     CompiledOwnTest.compileAndRun(test, names, run);
+    OwnTestReport.earlierSubject(test).ifPresent(note -> report.add("Warning: " + note));
     report.add(run.count());
     if (run.hasFailure()) {
       report.add("To run it without Maven: ./lab test " + test.name());

@@ -6,6 +6,7 @@ import io.raftlessons.course.Lesson;
 import io.raftlessons.course.exercise.Assignment;
 import io.raftlessons.course.exercise.ExerciseMethod;
 import io.raftlessons.course.exercise.Hints;
+import io.raftlessons.course.exercise.TypedMembers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks the comments that {@code ./lab start} pastes, and the hints, of all exercises. */
@@ -26,7 +28,7 @@ class ExerciseTextsTest {
    * The exercises whose solution is little more than a list of calls. Only hints name the calls.
    */
   private static final Set<String> CALLS_ARE_THE_ANSWER =
-      Set.of("2.1", "2.4", "2.7", "2.8", "3.1", "3.5", "3.7");
+      Set.of("2.4", "2.7", "2.8", "3.1", "3.5", "3.7");
 
   private static final Pattern CODE = Pattern.compile("\\{@(?:code|link) ([^}]*)}");
 
@@ -50,6 +52,34 @@ class ExerciseTextsTest {
       }
       assertThat(missing).as("members that %s uses and its texts lack", method).isEmpty();
     }
+  }
+
+  @ParameterizedTest
+  @MethodSource("exercises")
+  void everyCallInACommentFitsAGivenMethod(Assignment exercise) throws IOException {
+    for (ExerciseMethod method : exercise.methods()) {
+      assertThat(new TypedMembers(method).unknownCalls())
+          .as("unknown calls of %s", method)
+          .isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "1.6 | askForPreVotes | void step.sendNow(String to, long term, Envelope.Builder body)",
+        "3.3 | leaveIfRemoved | Optional<String> mostAdvanced(Step step)",
+        "4.1 | keepNewest | SnapshotMeta latest",
+        "4.2 | fellBehind | void outgoing.put(String peer, Outgoing transfer)",
+        "4.4 | chunkStored | new Restore(SnapshotMeta meta)",
+        "5.2 | highestOfEnough | Stream<CopyProgress> counted()",
+        "5.2 | store | Store message.getStore()",
+        "5.6 | accepts | Integer arrived.get(String id)",
+        "5.5 | isDeleted | long copy.begin().getBase()",
+      })
+  void givenMemberHasItsTypes(String id, String name, String declaration) throws IOException {
+    assertThat(new TypedMembers(method(id, name)).declarations()).contains(declaration);
   }
 
   @Test

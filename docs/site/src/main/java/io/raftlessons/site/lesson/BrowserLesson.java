@@ -109,11 +109,7 @@ public final class BrowserLesson {
     String message;
     System.setProperty("raft.exercises", STARTED);
     try {
-      List<String> lines = Starter.start(exercise);
-      message =
-          String.join(
-              "\n",
-              lines.stream().filter(line -> line.matches("(exercise|Your files) .*")).toList());
+      message = String.join("\n", Starter.start(exercise));
     } catch (IllegalArgumentException refused) {
       message = String.valueOf(refused.getMessage());
     } finally {

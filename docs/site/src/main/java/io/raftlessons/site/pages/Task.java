@@ -6,6 +6,7 @@ import io.raftlessons.course.TextFile;
 import io.raftlessons.course.exercise.Assignment;
 import io.raftlessons.course.exercise.ExerciseMethod;
 import io.raftlessons.course.exercise.Hints;
+import io.raftlessons.course.exercise.TypedMembers;
 import io.raftlessons.emptypage.check.Goal;
 import io.raftlessons.emptypage.lab.LessonStep;
 import io.raftlessons.emptypage.lab.RaftCommand;
@@ -55,6 +56,7 @@ record Task(
                   "name", method.name(),
                   "file", method.part().file(),
                   "contract", String.join("\n", method.contract()).stripIndent(),
+                  "members", new TypedMembers(method).declarations(),
                   "solution", String.join("\n", method.solution()).stripIndent())));
     }
     String name = "Exercise " + exercise.id();

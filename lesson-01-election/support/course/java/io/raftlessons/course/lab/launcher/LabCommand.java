@@ -92,7 +92,7 @@ record LabCommand(Path lesson, List<String> options, List<String> words) {
             "%s means a chapter's step. For exercise %s, type ./lab solution %s"
                 .formatted(number, number, number));
       }
-      return before.contains(RAFT)
+      return before.contains(RAFT) || exercises(lesson).contains(number)
           ? Optional.empty()
           : ChapterAdvice.about(number, lessons)
               .map(step -> number + " means an exercise. " + step);

@@ -45,7 +45,8 @@ final class LabHelp {
 
       Our solution:
 
-        ./lab test [NAME]      runs this lesson's tests on our code, or one test class or method
+        ./lab test [NAME]      runs this lesson's tests on our code, or one test class or method.
+                               With a name, it also says if your exercise fails a graded test
         ./lab diff [7]         prints what our solution adds in this lesson, or in a stage
         ./lab why              shows what goes wrong without each line of our solution
         ./lab costs [2]        compares the costs of your Raft with ours, and has a hint for each row
@@ -57,7 +58,8 @@ final class LabHelp {
         ./lab #.3              says which method to write in exercise #.3, and then grades it
         ./lab start #.3        puts this method into your file. start --all adds those of all exercises
         ./lab solution #.3     prints the reference's method when yours passes, or with --now
-        ./lab watch [#.3]      grades again whenever you save a file, until you press Ctrl-C
+        ./lab watch [#.3]      grades again whenever you save a file, until you press Ctrl-C.
+                               Alone, watch, debug and hint continue from your last report
         ./lab debug [#.3]      waits for a debugger before it grades
         ./lab duplicateVotesCountOnce
                                runs only this graded test, and shows all that your code printed

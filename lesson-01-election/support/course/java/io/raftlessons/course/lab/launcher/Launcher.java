@@ -75,10 +75,17 @@ public final class Launcher {
       Starters.restore(here).forEach(System.out::println);
       return 0;
     }
+    LabCommand continued = LastReport.applyTo(typed);
     LabCommand command =
-        LastReport.applyTo(typed)
-            .resolve(new File(System.getenv().getOrDefault(USER_DIRECTORY, here.toString())));
-    typed.otherMeaning().ifPresent(note -> System.err.println("lab: " + note));
+        continued.resolve(new File(System.getenv().getOrDefault(USER_DIRECTORY, here.toString())));
+    if (continued.words().equals(typed.words())) {
+      typed.otherMeaning().ifPresent(note -> System.err.println("lab: " + note));
+    } else if (!typed.name().equals("hint")) { // The heading of a hint names its subject.
+      System.err.println(
+          "lab: continuing from your last report with ./lab "
+              + String.join(" ", continued.words()));
+    }
+    LastReport.begin(here, command.words());
     Starters.notes(here).forEach(note -> System.err.println("lab: " + note));
     if (!command.lesson().equals(here)) {
       System.err.println("lab: running this in " + command.lesson().getFileName());

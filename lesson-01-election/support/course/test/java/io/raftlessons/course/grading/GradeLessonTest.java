@@ -125,6 +125,15 @@ class GradeLessonTest {
   }
 
   @Test
+  void unwrittenExerciseShowsItsGivenMembersWithTheirTypes() throws IOException {
+    Starter.write(LESSON, directory, exercise -> false);
+
+    assertThat(report(Map.of("ex", "1.5")))
+        .containsSequence("  Given for upToDate:", "    long log.lastTerm()")
+        .endsWith("./lab start 1.5 adds this to MyElection");
+  }
+
+  @Test
   void resultOfTheShortTestsIsPrintedBeforeTheScore() throws IOException {
     write("lastLogIndex >= log.lastIndex()", "lastLogIndex > log.lastIndex()");
 

@@ -8,13 +8,19 @@ import io.raftlessons.course.Chapter;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.StudentImplementation;
 import io.raftlessons.course.UsageException;
+import io.raftlessons.course.bugs.ZooJvm;
 import io.raftlessons.course.exercise.OwnClass;
+import io.raftlessons.course.exercise.OwnTest;
+import io.raftlessons.course.exercise.Starter;
+import io.raftlessons.course.exercise.StudentPart;
+import io.raftlessons.course.hunt.Hunt;
 import io.raftlessons.course.steps.StepList;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.DynamicTest;
@@ -128,6 +134,14 @@ class OwnTestReportTest {
     Files.writeString(directory.resolve("MyRaft.java"), "class MyRaft {}");
     assertThat(tests.runAfter(List.of("raft"))).isTrue();
     assertThat(report).last().asString().startsWith("Not run: your Campaign");
+
+    Files.copy(OwnTest.in(lesson).get(0).file(), directory.resolve("Campaign.java"));
+    report.clear();
+    assertThat(tests.runAfter(List.of("raft"))).isTrue();
+    assertThat(report)
+        .singleElement()
+        .asString()
+        .contains("earlier lesson", "'package io.raftlessons.emptypage;'");
   }
 
   @Test
@@ -156,6 +170,49 @@ class OwnTestReportTest {
     assertThat(out.toString(UTF_8)).contains("our code", "Tests: 1 passed, 0 failed");
     assertThatThrownBy(() -> command.run(List.of("VotingTest#none")))
         .isInstanceOf(UsageException.class);
+  }
+
+  @Test
+  void namedTestPassesOnOurCodeAndEndsWithTheFailureOfTheExercise() throws IOException {
+    StudentPart part = StudentPart.of(Lesson.current()).get(0);
+    Starter.write(Lesson.current(), lesson.directory(), "1.5"::equals);
+    Path file = lesson.directory().resolve(part.file());
+    String name = "onlyACandidateWithAnUpToDateLogGetsAVote";
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    NamedTestCommand command =
+        new NamedTestCommand(Lesson.current(), new PrintStream(out, true, UTF_8));
+    System.setProperty("raft.exercises", lesson.directory().toString());
+    try {
+      assertThat(command.run(List.of("VotingTest#" + name))).isTrue();
+      assertThat(out.toString(UTF_8)).doesNotContain("Your exercise");
+
+      Files.writeString(file, Files.readString(file).replace("lastLogIndex >=", "lastLogIndex >"));
+      assertThat(command.run(List.of("VotingTest#" + name))).isTrue();
+      assertThat(out.toString(UTF_8).strip())
+          .contains("Your exercise 1.5 fails")
+          .endsWith("./lab 1.5 " + name);
+    } finally {
+      System.clearProperty("raft.exercises");
+    }
+  }
+
+  @Test
+  void huntSaysThatATestOfTheOwnRaftCannotFindKnownBugs() throws Exception {
+    write(
+        "exercise",
+        RAFT,
+        "MyRaftTest",
+        "class MyRaftTest { @Test void starts() { new MyRaft(); } }");
+    Path root = StudentImplementation.root(lesson);
+    try (ZooJvm jvm = new ZooJvm(Lesson.current().directory(), Duration.ofMinutes(1))) {
+      Hunt.Result result =
+          new Hunt(Lesson.current(), jvm).run(root, Hunt.tests(root), Duration.ofMinutes(10));
+      assertThat(result.problems())
+          .singleElement()
+          .asString()
+          .contains("tests your MyRaft")
+          .doesNotContain("compile");
+    }
   }
 
   @Test

@@ -18,7 +18,7 @@
  * @property {string[]} [difference] the lines that ./lab raft diff prints
  * @property {string} [solution] our class, in a stage that starts from an empty class
  * @property {string[]} given the addresses of the source files that the student needs to read
- * @property {{name: string, file: string, contract: string, solution: string}[]} methods
+ * @property {{name: string, file: string, contract: string, members: string[], solution: string}[]} methods
  */
 
 class TaskPanels {
@@ -105,9 +105,12 @@ class TaskPanels {
     ];
   }
 
-  /** Returns the signature and the Javadoc of each method of a task. */
+  /** Returns the signature, the Javadoc and the given members of each method of a task. */
   contracts(task) {
-    return task.methods.map(method => this.#contract(method.contract));
+    return task.methods.map(method => [
+      this.#contract(method.contract),
+      method.members.length > 0 && [el('p', {}, 'Given for ', el('code', {}, method.name), ':'), javaBlock(method.members.join('\n'))],
+    ]);
   }
 
   /** Returns the links to the given classes. They open a new tab, so that the editor stays. */

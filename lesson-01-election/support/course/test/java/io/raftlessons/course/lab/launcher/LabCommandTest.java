@@ -221,6 +221,14 @@ class LabCommandTest {
     assertThat(typed(arguments).otherMeaning()).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({"4.1, false", "start 4.1, false", "hint 4.2, false", "skip 4.2, true"})
+  void exerciseGetsNoNoteInItsOwnLesson(String arguments, boolean hasNote) throws IOException {
+    Path lesson = Path.of("").toAbsolutePath().resolveSibling("lesson-04-snapshots");
+    LabCommand command = LabCommand.typed(lesson, List.of(arguments.split(" ")));
+    assertThat(command.otherMeaning().isPresent()).isEqualTo(hasNote);
+  }
+
   @Test
   void optionsBecomeSystemPropertiesAndPathsStartAtTheUsersDirectory() throws IOException {
     Path folder = Files.createDirectory(directory.resolve("week1"));

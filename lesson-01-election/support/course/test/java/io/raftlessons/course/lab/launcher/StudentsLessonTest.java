@@ -9,6 +9,8 @@ import java.nio.file.attribute.FileTime;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the parts of the launcher that depend on the files in a student's lesson. */
 class StudentsLessonTest {
@@ -52,6 +54,34 @@ class StudentsLessonTest {
     Files.setLastModifiedTime(
         lesson.resolve("target/lab/last-report.txt"), FileTime.fromMillis(10_000));
     assertThat(LastReport.applyTo(hint).words()).containsExactly("hint");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1.3, 1.3",
+    "start 1.3, 1.3",
+    "watch raft, raft",
+    "raft story 2, raft 2",
+    "storage, storage",
+    "raft diff, 1.1"
+  })
+  void bareVerbsContinueFromTheLastCheckAlsoAfterAnExerciseIsSaved(String last, String subject)
+      throws IOException {
+    LastReport.begin(lesson, List.of("1.1"));
+    LastReport.begin(lesson, List.of(last.split(" ")));
+    Files.setLastModifiedTime(
+        lesson.resolve("target/lab/last-report.txt"), FileTime.fromMillis(10_000));
+    write("src/exercise/java/io/raftlessons/election/MyElection.java", "");
+
+    for (String verb : List.of("hint", "watch", "debug")) {
+      assertThat(continued(verb)).isEqualTo(verb + " " + subject);
+    }
+    assertThat(continued("watch", "1.5")).isEqualTo("watch 1.5");
+    assertThat(continued("watch", "-Dex=1.5")).isEqualTo("watch");
+  }
+
+  private String continued(String... typed) throws IOException {
+    return String.join(" ", LastReport.applyTo(LabCommand.typed(lesson, List.of(typed))).words());
   }
 
   @Test
