@@ -34,7 +34,7 @@ final class GrpcHeaders {
     return metadata;
   }
 
-  /** Returns the headers with which the receiver of a stream names its process and version. */
+  /** Returns the headers with which a receiver names its process and its content version. */
   static Metadata answer(long process) {
     return identity(process, StreamHeader.CONTENT_VERSION);
   }

@@ -487,6 +487,11 @@ public abstract class NetworkTransport implements Transport {
     links().forEach(PeerLink::checkVersion);
   }
 
+  /** Returns the peers that answer, whatever their content version. */
+  public SortedSet<String> answeringPeers() {
+    return peers(link -> link.process() != 0);
+  }
+
   /** Returns the peers that answer and do not have an earlier version. */
   public SortedSet<String> currentPeers() {
     return peers(link -> link.process() != 0 && link.version() >= StreamHeader.CONTENT_VERSION);

@@ -110,7 +110,7 @@ final class PeerLink {
   private volatile @Nullable Connection connection;
   private volatile long latestProcess;
 
-  /** The peer's content version when it last accepted a stream. Until then, our own. */
+  /** The peer's content version when it last accepted a stream. At first, this server's. */
   private volatile long version = StreamHeader.CONTENT_VERSION;
 
   /** Reasons for a refusal that were logged for this peer. */

@@ -117,7 +117,7 @@ final class TcpIncoming implements StreamLayer.Incoming, FramedSocket.Handler {
     socket.send(answer(process).setCode(end.code()).setReason(reason).build());
   }
 
-  /** Returns an answer that names the process and the content version of this server. */
+  /** Returns an answer that names this server's process and content version. */
   private static TcpAnswer.Builder answer(long process) {
     return TcpAnswer.newBuilder().setProcess(process).setContent(StreamHeader.CONTENT_VERSION);
   }

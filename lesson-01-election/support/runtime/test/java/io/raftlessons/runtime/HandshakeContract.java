@@ -352,9 +352,11 @@ abstract class HandshakeContract extends NetworkFixture {
     NetworkTransport b = start("b");
     connect(a, "b", b);
     assertThat(a.currentPeers()).containsExactly("b");
+    assertThat(a.answeringPeers()).containsExactly("b");
     assertThat(a.earlierPeers()).isEmpty();
     b.close();
     await().atMost(SOON).until(() -> a.currentPeers().isEmpty());
+    assertThat(a.answeringPeers()).isEmpty();
     assertThat(a.earlierPeers()).isEmpty();
   }
 }

@@ -16,10 +16,11 @@ public enum RuleLevel {
 
   /** From this level on, a record names its level by its number. */
   V0_8(8, 7, 5),
-  V0_9(9, 8, 6);
+  V0_9(9, 8, 6),
+  V0_17(17, 9, 7);
 
   /** The level of this program. */
-  public static final RuleLevel LATEST = V0_9;
+  public static final RuleLevel LATEST = V0_17;
 
   private static final RuleLevel[] ALL = values();
 
@@ -41,13 +42,22 @@ public enum RuleLevel {
   /** Returns the level of a record. The room of a record without one is the default instance. */
   public static RuleLevel of(Room room) {
     if (room.getLevel() > 0) {
-      return ALL[room.getLevel() - V0_4.number];
+      return ofNumber(room.getLevel());
     } else if (room.getVersion07()) {
       return V0_7;
     } else if (room.getVersion06()) {
       return V0_6;
     }
     return room.getRetention() > 0 ? V0_5 : V0_4;
+  }
+
+  /** Returns the level of a release. A release without new rules has that of its predecessor. */
+  private static RuleLevel ofNumber(int number) {
+    int index = ALL.length - 1;
+    while (ALL[index].number > number) {
+      index--;
+    }
+    return ALL[index];
   }
 
   /** Writes this level into a room, in the form that the release of this level reads. */

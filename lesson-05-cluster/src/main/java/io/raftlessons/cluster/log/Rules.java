@@ -108,6 +108,12 @@ public final class Rules {
 
     /** A client's delay that was stored in log time keeps its length when quorum time begins. */
     CONVERTS_DELAYS(RuleLevel.V0_9),
+
+    /** A journal may have 50,000 entries and an object 4 MiB, in this record and all later ones. */
+    RAISES_LIMITS(RuleLevel.V0_17),
+
+    /** The error of a call with a full journal or object names both the size and the limit. */
+    ERROR_NAMES_SIZE_AND_LIMIT(RuleLevel.V0_17),
     ;
 
     private final RuleLevel first;

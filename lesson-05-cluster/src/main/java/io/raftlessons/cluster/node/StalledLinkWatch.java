@@ -71,7 +71,7 @@ final class StalledLinkWatch {
         voters.stream()
             .filter(
                 voter ->
-                    transport.currentPeers().contains(voter)
+                    transport.answeringPeers().contains(voter)
                         || stalled.contains(new StalledLink(self, voter)))
             .toList();
     List<String> best = succession.successors(ranking, answering, loop.now());

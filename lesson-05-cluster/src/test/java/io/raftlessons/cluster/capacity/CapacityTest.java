@@ -211,7 +211,7 @@ class CapacityTest {
 
     clock.advance(11_000_000_000L);
     version.stored(raft.values.get(ClusterVersion.KEY));
-    assertThat(reached).containsExactly("0.5", "0.6", "0.7", "0.8", "0.9");
+    assertThat(reached).containsExactly("0.5", "0.6", "0.7", "0.8", "0.9", "0.17");
   }
 
   /** A Raft group that fails some calls and refuses some changes. */

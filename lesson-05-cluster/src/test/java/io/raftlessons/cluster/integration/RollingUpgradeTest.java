@@ -99,6 +99,9 @@ class RollingUpgradeTest {
           check.run();
           replace(nodes, 2, Program.CURRENT);
         }
+        if (hasBucket) {
+          assertReleasedNodeUsesTheHistory(nodes);
+        }
 
         replace(nodes, 3, Program.CURRENT);
         if (rulesChange) {
@@ -123,7 +126,6 @@ class RollingUpgradeTest {
         check.run();
       }
       if (hasBucket) {
-        assertReleasedNodeUsesTheHistory(nodes);
         assertLeaderHandsOverBeforeItWaitsForTheStore(nodes, store);
       }
     }

@@ -15,7 +15,8 @@ class RuleLevelTest {
     "V0_6, 08014001",
     "V0_7, 080140015801",
     "V0_8, 08016008",
-    "V0_9, 08016009"
+    "V0_9, 08016009",
+    "V0_17, 08016011"
   })
   void eachLevelHasTheBytesThatItsReleaseStores(RuleLevel level, String hex) throws Exception {
     byte[] stored = HexFormat.of().parseHex(hex);

@@ -6,7 +6,7 @@ import io.raftlessons.cluster.services.machine.wire.EndedInvocation;
 import io.raftlessons.cluster.services.wire.Handler;
 import io.raftlessons.replication.keyvalue.PersistentMap;
 
-/** Supplies the key table and the limits for a state that version 0.4 or earlier has written. */
+/** Supplies the key table and the limits for a state that an earlier release has written. */
 final class OldStates {
   private OldStates() {}
 
@@ -43,20 +43,22 @@ final class OldStates {
     return keys.table();
   }
 
-  /** Returns the original limits, which apply until the log switches to the newest limits. */
-  static Limits firstLimits(Limits newest) {
+  /** Returns the limits of a version before {@link Limits#RAISED}; see {@link Limits#NEWEST}. */
+  static Limits limitsOf(int version, Limits newest) {
+    boolean isFirst = version == 0;
     return new Limits(
         newest.maxMessageBytes(),
-        Integer.MAX_VALUE,
-        newest.maxObjectBytes(),
-        Long.MAX_VALUE / 2,
-        newest.maxJournalEntries(),
+        isFirst ? Integer.MAX_VALUE : newest.maxKeyLength(),
+        Math.min(newest.maxObjectBytes(), newest.earlier().maxObjectBytes()),
+        isFirst ? Long.MAX_VALUE / 2 : newest.maxStateBytes(),
+        Math.min(newest.maxJournalEntries(), newest.earlier().maxJournalEntries()),
         newest.maxJournalBytes(),
-        2 * newest.maxOutputBytes(),
+        (isFirst ? 2 : 1) * newest.maxOutputBytes(),
         newest.maxDeployments(),
         newest.outputRetentionMillis(),
         newest.keyedRetentionMillis(),
         newest.inputTimeoutMillis(),
-        newest.maxKeys());
+        newest.maxKeys(),
+        newest.earlier());
   }
 }

@@ -25,7 +25,6 @@ import io.raftlessons.runtime.Reasons;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class Attempts {
   private static final int MAX_ERROR_LENGTH = 1_000;
 
-  private final Limits limits;
+  private final CallLimits limits;
   private final Deployments deployments;
   private final VirtualObjects objects;
   private final Invocations invocations;
@@ -42,7 +41,7 @@ final class Attempts {
   private final Commands commands;
 
   Attempts(
-      Limits limits,
+      CallLimits limits,
       Deployments deployments,
       VirtualObjects objects,
       Invocations invocations,
@@ -244,15 +243,7 @@ final class Attempts {
         suspension.getWaitingCompletionsCount()
             + suspension.getWaitingSignalsCount()
             + suspension.getWaitingNamedSignalsCount();
-    if (awaited > limits.maxJournalEntries()) {
-      throw RefusedCommandException.terminal(
-          429,
-          String.format(
-              Locale.ROOT,
-              "the service waits for %d results at once; at most %d are allowed",
-              awaited,
-              limits.maxJournalEntries()));
-    }
+    limits.checkAwaited(awaited);
   }
 
   private ServiceReply refuse(String id, RefusedCommandException refused) {

@@ -29,7 +29,6 @@ import io.raftlessons.cluster.services.wire.Invoke;
 import io.raftlessons.cluster.services.wire.InvokeHeader;
 import io.raftlessons.cluster.services.wire.ServiceReply;
 import io.raftlessons.cluster.services.wire.ServiceReply.Status;
-import java.util.Locale;
 import java.util.function.UnaryOperator;
 
 /**
@@ -37,13 +36,13 @@ import java.util.function.UnaryOperator;
  * then it is also in the journal, so that no later attempt repeats it.
  */
 final class Commands {
-  private final Limits limits;
+  private final CallLimits limits;
   private final VirtualObjects objects;
   private final Invocations invocations;
   private final InvocationTable table;
   private final Messages messages;
 
-  Commands(Limits limits, VirtualObjects objects, Invocations invocations) {
+  Commands(CallLimits limits, VirtualObjects objects, Invocations invocations) {
     this.limits = limits;
     this.objects = objects;
     this.invocations = invocations;
@@ -114,17 +113,8 @@ final class Commands {
       }
       return; // The invocation is about to end, and that makes room.
     }
-    // A closure that has run must be able to store its result, so results may fill the journal
-    // up to twice the limit for commands.
     boolean isResult = !MessageType.isCommand(frame.type());
-    if (journal.size() >= (isResult ? 2 : 1) * limits.maxJournalEntries()) {
-      throw RefusedCommandException.terminal(
-          429,
-          String.format(
-              Locale.ROOT,
-              "the journal is full: it has %d entries. Divide the work among several calls",
-              journal.size()));
-    }
+    limits.checkEntry(invocation, isResult);
     int size = frame.content().size();
     boolean passesWithoutAllowance =
         !invocations.rules().has(Rule.ALLOWANCE)
@@ -192,8 +182,17 @@ final class Commands {
   private void changeState(
       Invocation invocation, Frame command, UnaryOperator<VirtualObject> change)
       throws RefusedCommandException {
-    objects.change(invocation.object(), change, false);
+    changeObject(invocation, change, false);
     invocations.append(invocation, command);
+  }
+
+  private void changeObject(
+      Invocation invocation, UnaryOperator<VirtualObject> change, boolean isApproval)
+      throws RefusedCommandException {
+    VirtualObject object = objects.get(invocation.object());
+    VirtualObject changed = change.apply(object);
+    limits.checkState(invocation, object.weight(), changed.weight());
+    objects.change(invocation.object(), changed, isApproval);
   }
 
   private void sleep(Invocation invocation, Frame command) throws InvalidProtocolBufferException {
@@ -415,7 +414,7 @@ final class Commands {
       // The journals of the waiting calls may be what fills the cluster.
       boolean isApproval =
           invocations.rules().has(Rule.ALLOWANCE) && waiters > 0 && size <= Allowance.SMALL_BYTES;
-      objects.change(workflow, object -> object.withPromise(name, result), isApproval);
+      changeObject(invocation, object -> object.withPromise(name, result), isApproval);
     }
     invocations.append(invocation, command);
     invocations.complete(

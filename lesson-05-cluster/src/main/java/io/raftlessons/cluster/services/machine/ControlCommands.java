@@ -14,6 +14,7 @@ import io.raftlessons.cluster.services.wire.ServiceReply.Status;
 import io.raftlessons.replication.keyvalue.PersistentMap;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Consumer;
 
 /**
@@ -52,7 +53,14 @@ final class ControlCommands {
       return Replies.invocation(command.getId(), false);
     }
     if (invocation.journal().size() >= limits.maxJournalEntries()) {
-      return Replies.refused(Status.BUSY, "the journal of " + command.getId() + " is full");
+      return Replies.refused(
+          Status.BUSY,
+          String.format(
+              Locale.ROOT,
+              "the journal of %s is full: it has %d entries, and the limit is %d. Kill the call, and divide its work among several calls",
+              command.getId(),
+              invocation.journal().size(),
+              limits.maxJournalEntries()));
     }
     JournalRoom journals = invocations.table().journals();
     int bytes = command.getSignal().size();

@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.services.machine;
 
 import io.raftlessons.cluster.config.MemoryBudget;
+import io.raftlessons.cluster.log.Rules.Rule;
 import io.raftlessons.cluster.log.wire.Room;
 import io.raftlessons.cluster.services.protocol.FrameDecoder;
 import io.raftlessons.cluster.services.wire.Usage;
@@ -30,6 +31,7 @@ import java.time.Duration;
  * @param inputTimeoutMillis the shortest time limit for the next part of a long input, in log time.
  *     Below rule level 0.8, it is the limit for the whole input
  * @param maxKeys the most idempotency keys and workflows, even if the heap has room for more
+ * @param earlier the lower limits that apply before version {@link #RAISED}
  */
 public record Limits(
     int maxMessageBytes,
@@ -43,13 +45,27 @@ public record Limits(
     long outputRetentionMillis,
     long keyedRetentionMillis,
     long inputTimeoutMillis,
-    long maxKeys) {
+    long maxKeys,
+    Earlier earlier) {
+  /** The limits of one object and one journal in a cluster with members of 0.16 or earlier. */
+  public record Earlier(int maxObjectBytes, int maxJournalEntries) {
+    /** The limits of those releases. Their stored records must replay with the same numbers. */
+    public static final Earlier RELEASED = new Earlier(1 << 20, 10_000);
+  }
+
   /**
-   * The version of the limits of a new cluster. Version 0 has no limits for the length of keys and
-   * for the state of all objects, and keeps twice as many outputs. For the other rules of version
-   * 2, see {@link io.raftlessons.cluster.log.Rules}.
+   * The version of the limits with which a new cluster begins. Version 0 has no limits for the
+   * length of keys and for the state of all objects, and keeps twice as many outputs. For the other
+   * rules of version 2, see {@link io.raftlessons.cluster.log.Rules}.
    */
   public static final int NEWEST = 2;
+
+  /**
+   * The version of the limits after a record with {@link Rule#RAISES_LIMITS}. The state keeps this
+   * version, because the next leader may not have learned the cluster's rule level yet, and its
+   * records must not end the calls that have outgrown the earlier limits.
+   */
+  static final int RAISED = 3;
 
   /**
    * The most bytes of an input or of messages of a service in one command of the log. More bytes
@@ -96,21 +112,22 @@ public record Limits(
         outputRetentionMillis,
         keyedRetentionMillis,
         60_000,
-        Long.MAX_VALUE);
+        Long.MAX_VALUE,
+        Earlier.RELEASED);
   }
 
   /**
-   * Returns the default limits: 32 MiB for an input, 1 MiB for the state of an object, 1 024
-   * characters for a key; 48 MiB for the state of all objects; 10 000 entries in a journal, 64 MiB
+   * Returns the default limits: 32 MiB for an input, 4 MiB for the state of an object, 1 024
+   * characters for a key; 48 MiB for the state of all objects; 50 000 entries in a journal, 64 MiB
    * in all journals; 32 MiB of outputs; 1 000 deployments; 10 minutes, and one day with a key.
    */
   public static Limits defaults() {
     return new Limits(
         FrameDecoder.MAX_CONTENT_BYTES,
         1 << 10,
-        1 << 20,
+        4 << 20,
         MemoryBudget.OBJECTS,
-        10_000,
+        50_000,
         MemoryBudget.JOURNALS,
         MemoryBudget.OUTPUTS,
         1_000,
@@ -138,7 +155,8 @@ public record Limits(
         outputRetentionMillis,
         keyedRetentionMillis,
         inputTimeoutMillis,
-        maxKeys);
+        maxKeys,
+        earlier);
   }
 
   /**

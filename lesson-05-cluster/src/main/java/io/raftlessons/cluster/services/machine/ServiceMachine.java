@@ -85,7 +85,10 @@ public final class ServiceMachine {
   private void install(MachineState state) {
     limitsVersion = state.limits();
     heap = state.heap();
-    Limits ofVersion = limitsVersion > 0 ? newestLimits : OldStates.firstLimits(newestLimits);
+    Limits ofVersion =
+        limitsVersion >= Limits.RAISED
+            ? newestLimits
+            : OldStates.limitsOf(limitsVersion, newestLimits);
     limits = ofVersion.forHeap(heap);
     epoch = state.epoch();
     placement = state.placement();
@@ -93,9 +96,9 @@ public final class ServiceMachine {
     deployments = new Deployments(state.directory());
     objects = new VirtualObjects(limits, state.objects());
     invocations = new Invocations(limits, deployments, objects, events::add, rules, state);
-    attempts =
-        new Attempts(
-            limits, deployments, objects, invocations, new Commands(limits, objects, invocations));
+    CallLimits callLimits = new CallLimits(limits, invocations);
+    Commands commands = new Commands(callLimits, objects, invocations);
+    attempts = new Attempts(callLimits, deployments, objects, invocations, commands);
     registry = new DeploymentRegistry(limits, placement, deployments, invocations);
     controls = new ControlCommands(limits, deployments, objects, invocations);
   }
@@ -121,6 +124,10 @@ public final class ServiceMachine {
     }
     if (room.getRetention() > 0 && !keys().isInUse()) {
       install(state().withKeys(limits));
+    }
+    if (limitsVersion < Limits.RAISED && Rules.of(room).has(Rule.RAISES_LIMITS)) {
+      limitsVersion = Limits.RAISED;
+      install(state());
     }
     limit(command, room);
     invocations.advance(logTimeMillis);

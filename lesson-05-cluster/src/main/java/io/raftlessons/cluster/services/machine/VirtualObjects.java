@@ -2,7 +2,6 @@ package io.raftlessons.cluster.services.machine;
 
 import io.raftlessons.replication.keyvalue.PersistentMap;
 import java.util.Locale;
-import java.util.function.UnaryOperator;
 
 /** Stores the states of virtual objects and workflows, except empty states. */
 final class VirtualObjects {
@@ -63,24 +62,12 @@ final class VirtualObjects {
    * Changes an object.
    *
    * @param isApproval whether the change lets a waiting call continue. A full cluster accepts it
-   * @throws RefusedCommandException if this object or all objects together would become too large.
-   *     Then nothing has changed
+   * @throws RefusedCommandException if all objects together would become too large. Then nothing
+   *     has changed
    */
-  void change(ObjectId id, UnaryOperator<VirtualObject> change, boolean isApproval)
+  void change(ObjectId id, VirtualObject changed, boolean isApproval)
       throws RefusedCommandException {
-    VirtualObject object = get(id);
-    VirtualObject changed = change.apply(object);
-    long growth = weight(id, changed) - weight(id, object);
-    if (growth > 0 && changed.weight() > limits.maxObjectBytes()) {
-      throw RefusedCommandException.terminal(
-          429,
-          String.format(
-              Locale.ROOT,
-              "the state of %s/%s would be larger than %d bytes; keep less in one object",
-              id.service(),
-              id.key(),
-              limits.maxObjectBytes()));
-    }
+    long growth = weight(id, changed) - weight(id, get(id));
     if (growth > 0 && !isApproval) {
       requireNotFull();
     }

@@ -37,7 +37,9 @@ final class ApprovalCheck {
         command.getOthers().getAllowanceCount() > 0
             || command.getOthers().getAllowanceInOutboxes() > 0
             || states.stream().anyMatch(call -> call.getAllowanceBytes() > 0);
-    if (reply.getStatus() == ServiceReply.Status.BUSY && !isInUse) {
+    // The allowance has bytes for a signal, but does not lift the limit of entries.
+    boolean lacksEntry = reply.getText().contains("entries, and the limit is");
+    if (reply.getStatus() == ServiceReply.Status.BUSY && !isInUse && !lacksEntry) {
       throw new Violation(
           "WaitingCallCanBeApproved",
           "an approval is refused although the allowance is free: " + reply.getText());

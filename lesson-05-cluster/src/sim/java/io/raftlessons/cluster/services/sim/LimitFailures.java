@@ -19,11 +19,16 @@ final class LimitFailures {
   /** Records an invocation if the reply to its last command names a limit. */
   void ended(Invocation call, String reply) {
     if (limits.isNamedBy(reply)) {
-      reach.count(
-          "full: call fails at the limit of "
-              + (reply.contains("journals") ? "the journals" : "its object"));
+      reach.count("full: call fails at the limit of " + limitIn(reply));
       failed.add(Program.parse(call.input().orElseThrow().getValue().getContent()));
     }
+  }
+
+  private static String limitIn(String error) {
+    if (error.contains("the journal is full")) {
+      return "its journal";
+    }
+    return error.contains("journals") ? "the journals" : "its object";
   }
 
   /** Returns whether a step belongs to a failed program or to one of its callees. */

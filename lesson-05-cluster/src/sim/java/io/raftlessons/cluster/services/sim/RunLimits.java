@@ -18,7 +18,11 @@ record RunLimits(AttemptOptions attempts, SendWindows.Sizes windows, Limits serv
 
   /** Draws tiny limits. Each run leaves some limits wide, or the tightest would hide the others. */
   static RunLimits tiny(
-      SimRandom random, int partitions, boolean hasOldRules, boolean hasSmallJournals) {
+      SimRandom random,
+      int partitions,
+      boolean hasOldRules,
+      boolean hasSmallJournals,
+      Limits.Earlier earlier) {
     AttemptOptions attempts = AttemptOptions.DEFAULTS.withPartBytes((int) random.between(8, 48));
     if (random.chance(0.3)) {
       attempts = attempts.withMaxAttempts(2 * partitions);
@@ -31,11 +35,12 @@ record RunLimits(AttemptOptions attempts, SendWindows.Sizes windows, Limits serv
         random.chance(0.6)
             ? new SendWindows.Sizes(256, 256, random.between(128, 4_096))
             : SendWindows.Sizes.DEFAULT;
-    return new RunLimits(attempts, windows, tinyServices(random, hasOldRules, hasSmallJournals));
+    return new RunLimits(
+        attempts, windows, tinyServices(random, hasOldRules, hasSmallJournals, earlier));
   }
 
   private static Limits tinyServices(
-      SimRandom random, boolean hasOldRules, boolean hasSmallJournals) {
+      SimRandom random, boolean hasOldRules, boolean hasSmallJournals, Limits.Earlier earlier) {
     Limits usual = DEFAULTS.services();
     // From 5,200 bytes on, the allowance holds a call without an input.
     long journals =
@@ -54,7 +59,18 @@ record RunLimits(AttemptOptions attempts, SendWindows.Sizes windows, Limits serv
         usual.keyedRetentionMillis(),
         // The rules of version 0.7 apply this timeout to the whole input, which faults can delay.
         hasOldRules ? usual.inputTimeoutMillis() : random.between(100, 500),
-        random.chance(0.3) ? random.between(1, 4) : usual.maxKeys());
+        random.chance(0.3) ? random.between(1, 4) : usual.maxKeys(),
+        earlier);
+  }
+
+  /** Draws limits for the rules of version 0.16 that many simulated calls and objects exceed. */
+  static Limits.Earlier tinyEarlier(SimRandom random) {
+    // A workflow needs five entries until it has cleared its state, for which others may wait.
+    return new Limits.Earlier((int) random.between(75, 100), (int) random.between(5, 7));
+  }
+
+  boolean hasTinyEarlierLimits() {
+    return !services.earlier().equals(Limits.Earlier.RELEASED);
   }
 
   boolean isTiny() {
@@ -83,7 +99,17 @@ record RunLimits(AttemptOptions attempts, SendWindows.Sizes windows, Limits serv
   /** Returns whether an error ends a call and names a limit that is tiny in this run. */
   boolean isNamedBy(String error) {
     return (hasSmallJournals() && error.contains("the limit for all journals is"))
+        || isEarlierLimitNamedBy(error)
         || (isTiny()
             && error.contains(services.maxObjectBytes() + " bytes; keep less in one object"));
+  }
+
+  /** Returns whether an error ends a call at a tiny limit that the latest rules raise. */
+  boolean isEarlierLimitNamedBy(String error) {
+    int objectBytes = services.earlier().maxObjectBytes();
+    boolean namesObject =
+        objectBytes < services.maxObjectBytes()
+            && error.contains(" " + objectBytes + " bytes; keep less in one object");
+    return hasTinyEarlierLimits() && (namesObject || error.contains("the journal is full"));
   }
 }

@@ -130,8 +130,12 @@ final class ScriptedHandler {
     return count;
   }
 
-  private static String scratch(Step step, HandlerContext context) {
-    demandEqual(step, "", context.get(SCRATCH));
+  private String scratch(Step step, HandlerContext context) {
+    String left = context.get(SCRATCH);
+    // A full journal can end a call before that call has cleared its value.
+    if (!limits.hasTinyEarlierLimits()) {
+      demandEqual(step, "", left);
+    }
     context.set(SCRATCH, step.name());
     demandEqual(step, step.name(), context.get(SCRATCH));
     context.clear(SCRATCH);

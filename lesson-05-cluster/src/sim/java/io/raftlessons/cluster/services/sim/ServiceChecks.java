@@ -31,6 +31,7 @@ final class ServiceChecks {
   private final ApprovalCheck approvals;
   private final AcceptanceCheck acceptance;
   private final LimitFailures failures;
+  private final RaisedLimitsCheck raisedLimits;
 
   /** Hashes of the results and of the invocations, by log index. */
   private final Map<Long, Integer> hashes = new TreeMap<>();
@@ -46,7 +47,8 @@ final class ServiceChecks {
       ReachCounters reach,
       LateMessages late,
       AcceptanceCheck acceptance,
-      LimitFailures failures) {
+      LimitFailures failures,
+      RunLimits limits) {
     this.failures = failures;
     this.acceptance = acceptance;
     this.place = place;
@@ -55,6 +57,7 @@ final class ServiceChecks {
     suspensions = new SuspensionCheck(reach);
     order = new ObjectOrderCheck(reach);
     approvals = new ApprovalCheck(reach);
+    raisedLimits = new RaisedLimitsCheck(limits, reach);
   }
 
   void applied(
@@ -87,6 +90,7 @@ final class ServiceChecks {
       order.check(index, running);
       acceptance.check(running);
       approvals.check(command, reply, machine.rules(), running);
+      raisedLimits.check(reply, machine, running);
       running.forEach(call -> countLimits(command, call.state()));
       forgetEnded(command, reply, running);
     }

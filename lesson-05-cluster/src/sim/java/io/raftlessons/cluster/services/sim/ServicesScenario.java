@@ -12,6 +12,7 @@ import io.raftlessons.cluster.raft.SharedTransport;
 import io.raftlessons.cluster.router.Router;
 import io.raftlessons.cluster.services.ServiceCommands;
 import io.raftlessons.cluster.services.calls.ServiceCalls;
+import io.raftlessons.cluster.services.machine.Limits;
 import io.raftlessons.cluster.services.machine.ServiceMachine;
 import io.raftlessons.cluster.services.machine.SuspensionRules;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
@@ -57,7 +58,8 @@ import java.util.stream.Stream;
  * must have taken effect exactly once, and all servers must have the same state.
  *
  * <p>One seed in eight has {@link PlannedChanges} instead of faults. Then no closure may run twice.
- * Two other seeds in eight have tiny {@link RunLimits}.
+ * Two other seeds in eight have tiny {@link RunLimits}. A quarter of those begin with the rules of
+ * version 0.16, whose limits rise during the calls.
  */
 public final class ServicesScenario implements Scenario {
   private static final long MILLI = 1_000_000;
@@ -105,7 +107,10 @@ public final class ServicesScenario implements Scenario {
     private final RunLimits limits;
     private final LimitFailures failures;
 
-    /** The time in nanoseconds until which the nodes use the rules of version 0.7; 0 if never. */
+    /** The rules that the nodes use until {@link #oldRulesUntil}. */
+    private final RuleLevel oldRules;
+
+    /** The time in nanoseconds at which the last member is upgraded; 0 in a new cluster. */
     private final long oldRulesUntil;
 
     /** Causes a fault at a server; does nothing outside the phase of faults. */
@@ -119,10 +124,20 @@ public final class ServicesScenario implements Scenario {
       snapshotConfig = snapshotConfig();
       partitions = (int) random.between(2, 3);
       isTiny = Math.floorMod(seed, 4) == 2;
-      oldRulesUntil = isTiny && random.chance(0.4) ? random.between(500, 1_500) * MILLI : 0;
+      boolean raisesLimits = Math.floorMod(seed, 16) == 14;
+      oldRules = raisesLimits ? RuleLevel.V0_9 : RuleLevel.V0_7;
+      boolean isUpgraded = raisesLimits || (isTiny && random.chance(0.4));
+      oldRulesUntil = isUpgraded ? random.between(500, 1_500) * MILLI : 0;
+      Limits.Earlier earlier =
+          raisesLimits ? RunLimits.tinyEarlier(random) : Limits.Earlier.RELEASED;
       limits =
           isTiny
-              ? RunLimits.tiny(random, partitions, oldRulesUntil > 0, Math.floorMod(seed, 8) == 2)
+              ? RunLimits.tiny(
+                  random,
+                  partitions,
+                  isUpgraded && !raisesLimits,
+                  Math.floorMod(seed, 8) == 2,
+                  earlier)
               : RunLimits.DEFAULTS;
       AcceptanceCheck acceptance = new AcceptanceCheck();
       List<Check> all = new ArrayList<>();
@@ -132,7 +147,7 @@ public final class ServicesScenario implements Scenario {
       failures = new LimitFailures(limits, world.reach());
       late = new LateMessages(world, random.split(), servers);
       for (Place place : Place.all(partitions)) {
-        checks.add(new ServiceChecks(place, world.reach(), late, acceptance, failures));
+        checks.add(new ServiceChecks(place, world.reach(), late, acceptance, failures, limits));
       }
       clients = new ServiceClients(world, random.split(), calls, acceptance, limits);
       deployments = new Deployments(random.split(), isTiny);
@@ -190,13 +205,13 @@ public final class ServicesScenario implements Scenario {
           node.log(),
           node.raft().latestSnapshot().map(SnapshotMeta::getIndex).orElse(0L));
       if (oldRulesUntil > 0) {
-        node.capacity().use(RuleLevel.V0_7);
+        node.capacity().use(oldRules);
       }
       node.version()
           .raiseUnless(
               () ->
                   world.now() < oldRulesUntil
-                      ? Optional.of("a member runs version 0.7")
+                      ? Optional.of("a member runs version " + oldRules.version())
                       : Optional.empty());
       builder
           .attemptQueue()

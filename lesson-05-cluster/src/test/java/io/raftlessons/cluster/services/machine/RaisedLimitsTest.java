@@ -1,0 +1,87 @@
+package io.raftlessons.cluster.services.machine;
+
+import static io.raftlessons.cluster.services.machine.ServiceMessages.run;
+import static io.raftlessons.cluster.services.machine.ServiceMessages.setState;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlessons.cluster.log.RuleLevel;
+import io.raftlessons.cluster.services.protocol.Frame;
+import io.raftlessons.cluster.services.wire.ServiceReply.Status;
+import java.io.IOException;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Tests the default limits of one call and one object before and after the upgrade to 0.17. */
+class RaisedLimitsTest {
+  private final Replica replica = new Replica();
+
+  @Test
+  void recordsOfVersion016KeepTheirLimitsAndErrors() {
+    use(RuleLevel.V0_9);
+    String loop = callWithEntries(10_000);
+    replica.tell(loop, run(0));
+    assertThat(errorOf(loop))
+        .isEqualTo(
+            "the journal is full: it has 10000 entries. Divide the work among several calls");
+
+    String chat = replica.callAndStart("Counter/a/add");
+    assertThat(growTo(chat, 1 << 20)).isEqualTo(Status.OK);
+    growTo(chat, (1 << 20) + 1);
+    assertThat(errorOf(chat))
+        .isEqualTo(
+            "the state of Counter/a would be larger than 1048576 bytes; keep less in one object");
+  }
+
+  @Test
+  void journalHolds50000Entries() {
+    use(RuleLevel.V0_17);
+    String loop = callWithEntries(50_000);
+    replica.tell(loop, run(0));
+    assertThat(errorOf(loop))
+        .isEqualTo(
+            "the journal is full: it has 50000 entries, and the limit is 50000. Divide the work among several calls");
+  }
+
+  @Test
+  void objectHoldsFourMebibytes() {
+    use(RuleLevel.V0_17);
+    String chat = replica.callAndStart("Counter/a/add");
+    assertThat(growTo(chat, 4 << 20)).isEqualTo(Status.OK);
+    growTo(chat, (4 << 20) + 1);
+    assertThat(errorOf(chat))
+        .isEqualTo(
+            "the state of Counter/a would have 4194305 bytes, but the limit is 4194304 bytes; keep less in one object");
+  }
+
+  @Test
+  void limitsStayRaisedUnderALeaderThatHasNotLearnedTheLevel() throws IOException {
+    use(RuleLevel.V0_9);
+    String chat = replica.callAndStart("Counter/a/add");
+    use(RuleLevel.V0_17);
+    assertThat(growTo(chat, 2 << 20)).isEqualTo(Status.OK);
+
+    Replica.restore(replica.machine, replica.snapshot());
+    use(RuleLevel.V0_9);
+    assertThat(growTo(chat, 3 << 20)).isEqualTo(Status.OK);
+  }
+
+  private void use(RuleLevel level) {
+    level.writeTo(replica.room).setRetention(60_000).setOutputBytes(1 << 20);
+  }
+
+  private String callWithEntries(int entries) {
+    String id = replica.callAndStart("Greeter/greet");
+    Frame[] steps = IntStream.range(1, entries).mapToObj(step -> run(step)).toArray(Frame[]::new);
+    assertThat(replica.tell(id, steps).getStatus()).isEqualTo(Status.OK);
+    return id;
+  }
+
+  private Status growTo(String id, int bytes) {
+    int keyAndOverhead = 33;
+    return replica.tell(id, setState("s", "x".repeat(bytes - keyAndOverhead))).getStatus();
+  }
+
+  private String errorOf(String id) {
+    return replica.outputOf(id).getFailure().getMessage();
+  }
+}
