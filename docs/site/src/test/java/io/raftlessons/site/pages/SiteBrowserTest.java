@@ -942,13 +942,13 @@ class SiteBrowserTest extends SiteInChromium {
     write("x");
     press("/", "Control+k");
     assertThat(editorText()).isEqualTo("x/");
-    Locator first = search("lesson 1 exercises two-minute run").first();
+    Locator first = search("lesson 1 exercises lose a vote in a crash").first();
     press("ArrowDown");
     assertThat(first).isFocused();
     press("Enter");
     assertThat(page.locator("#search-dialog")).isHidden();
-    assertThat(page.locator("#two-minute-run")).isVisible();
-    assertThat(page.locator("#two-minute-run")).isInViewport();
+    assertThat(page.locator("#lose-a-vote-in-a-crash")).isVisible();
+    assertThat(page.locator("#lose-a-vote-in-a-crash")).isInViewport();
   }
 
   @Test
