@@ -16,6 +16,7 @@ import io.raftlessons.runtime.FileStableStore;
 import io.raftlessons.sim.Scenario;
 import io.raftlessons.sim.SimHost;
 import io.raftlessons.sim.SimWorld;
+import io.raftlessons.snapshots.script.SnapshotScriptsTest;
 import io.raftlessons.snapshots.sim.SnapshotScenario;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -46,9 +47,9 @@ public final class SnapshotTraces implements LessonTraces {
   }
 
   @Override
-  public Shown scenario(String name) {
+  public Shown scenario(String name) throws IOException {
     if (!name.equals(CONFLICT)) {
-      throw new IllegalArgumentException("no scenario " + name);
+      return new SnapshotScriptsTest().show(name);
     }
     return new Shown("A snapshot replaces a log that conflicts with it", new Group().play());
   }

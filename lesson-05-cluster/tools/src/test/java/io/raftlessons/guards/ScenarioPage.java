@@ -1,7 +1,7 @@
 package io.raftlessons.guards;
 
 import io.raftlessons.cluster.log.script.PartitionCommands;
-import io.raftlessons.membership.script.MembershipCommands;
+import io.raftlessons.snapshots.script.SnapshotPlay;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -12,6 +12,9 @@ final class ScenarioPage {
   /** The lessons whose scripts the servers of later lessons replay. */
   static final List<String> LESSONS =
       List.of("lesson-01-election", "lesson-02-replication", "lesson-03-membership");
+
+  /** The lesson whose servers play only its own scripts, which take snapshots. */
+  static final String SNAPSHOTS = "lesson-04-snapshots";
 
   /** The lesson whose scripts play on the log of a partition. */
   static final String PARTITIONS = "lesson-05-cluster";
@@ -35,7 +38,8 @@ final class ScenarioPage {
             ```
             """);
     page.append("\nThe scripts are in these folders:\n\n");
-    for (String lesson : Stream.concat(LESSONS.stream(), Stream.of(PARTITIONS)).toList()) {
+    for (String lesson :
+        Stream.concat(LESSONS.stream(), Stream.of(SNAPSHOTS, PARTITIONS)).toList()) {
       page.append("* [" + lesson + "](../../" + lesson + "/src/test/scripts)\n");
     }
     page.append(
@@ -72,7 +76,7 @@ final class ScenarioPage {
       page.append("| ").append(lesson);
       page.append(" | ").append(String.join(", ", replays.get(lesson))).append(" |\n");
     }
-    Map<String, String> commands = MembershipCommands.all().meanings();
+    Map<String, String> commands = new SnapshotPlay().commands().meanings();
     page.append("\n## Commands\n\n").append(list(commands));
     Map<String, String> partitions = PartitionCommands.all().meanings();
     List<String> common =

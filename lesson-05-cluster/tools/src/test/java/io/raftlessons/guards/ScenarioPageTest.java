@@ -21,6 +21,7 @@ class ScenarioPageTest {
   @Test
   void everyLessonReplaysTheScriptsOfEarlierLessons() {
     Map<String, List<String>> replays = new TreeMap<>(ScriptReplays.all());
+    assertThat(replays.remove(ScenarioPage.SNAPSHOTS)).containsExactly(ScenarioPage.SNAPSHOTS);
     assertThat(replays.remove(ScenarioPage.PARTITIONS)).containsExactly(ScenarioPage.PARTITIONS);
     assertThat(replays).containsOnlyKeys(ScenarioPage.LESSONS);
     for (int i = 0; i < ScenarioPage.LESSONS.size(); i++) {
