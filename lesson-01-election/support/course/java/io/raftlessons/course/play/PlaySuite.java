@@ -7,14 +7,19 @@ import io.raftlessons.course.Json;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.compiler.MutantCompiler;
 import io.raftlessons.course.compiler.MutantLoader;
+import io.raftlessons.course.exercise.Assignment;
 import io.raftlessons.course.play.Playback.Stop;
 import io.raftlessons.course.trace.Excerpt;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests what a lesson contributes to {@code ./lab play}. */
@@ -23,6 +28,8 @@ public abstract class PlaySuite {
    * A user who clicks on the marked button must finish each step of a scene within these clicks.
    */
   private static final int MAX_CLICKS = 12;
+
+  private static final Pattern PRINTED_PLAY = Pattern.compile("\\./lab play ([a-z][\\w-]*)");
 
   protected abstract LessonPlay play();
 
@@ -54,6 +61,27 @@ public abstract class PlaySuite {
             Choice.of(played.situation(), play().requests(), words).stream().map(Choice::command),
             played.situation().messages().stream().map(message -> "deliver " + message.place()))
         .toList();
+  }
+
+  /** Executes each {@code ./lab play NAME} that the pages of the lesson's exercises print. */
+  @Test
+  @Tag("slow")
+  void playsOfTheExercisePagesFollowTheirScriptsAndCanBeContinued() throws IOException {
+    Set<String> names = new TreeSet<>();
+    for (Assignment exercise : Assignment.of(Lesson.current())) {
+      String page = Files.readString(Lesson.current().directory().resolve(exercise.place()));
+      PRINTED_PLAY.matcher(page).results().forEach(command -> names.add(command.group(1)));
+    }
+    assertThat(names).isNotEmpty();
+    for (String name : names) {
+      PlayStart start = PlayCommand.start(play(), name);
+      assertThat(start.deviation()).as(name).isEmpty();
+      List<String> lines = new ArrayList<>(start.lines());
+      lines.add("run 500");
+      Playback played = Playback.of(play(), null, lines);
+      assertThat(played.stop()).as(name).isEmpty();
+      assertThat(played.broken()).as(name).isEmpty();
+    }
   }
 
   /** Also tests that correct servers break no rule, so that the bug is the reason. */
