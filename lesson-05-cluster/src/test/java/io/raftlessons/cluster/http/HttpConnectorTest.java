@@ -17,7 +17,8 @@ class HttpConnectorTest {
   private static ServerConnector connector() {
     return HttpConnector.create(
         new Server(),
-        SlowClientMonitor.ofHeads(new HttpConfiguration(), "test", SlowClientMonitor.ARRIVAL),
+        SlowClientMonitor.makingRoom(
+            new HttpConfiguration(), "test", SlowClientMonitor.ARRIVAL, 64),
         "127.0.0.1",
         0,
         Optional.empty());

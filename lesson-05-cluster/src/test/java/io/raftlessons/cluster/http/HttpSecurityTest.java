@@ -56,7 +56,8 @@ class HttpSecurityTest {
     ServerConnector connector =
         HttpConnector.create(
             server,
-            SlowClientMonitor.ofHeads(new HttpConfiguration(), "test", SlowClientMonitor.ARRIVAL),
+            SlowClientMonitor.makingRoom(
+                new HttpConfiguration(), "test", SlowClientMonitor.ARRIVAL, 64),
             "127.0.0.1",
             0,
             Optional.of(authority.read("node-1", identity).httpServer()));

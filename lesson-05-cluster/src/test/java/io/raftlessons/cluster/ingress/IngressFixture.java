@@ -72,6 +72,10 @@ final class IngressFixture implements AutoCloseable {
   }
 
   IngressFixture(Deployment deployment, HttpSecurity security) {
+    this(deployment, security, 64);
+  }
+
+  IngressFixture(Deployment deployment, HttpSecurity security, int clients) {
     services = new LocalServices(loop, deployment);
     ingress =
         new Ingress(
@@ -79,7 +83,7 @@ final class IngressFixture implements AutoCloseable {
                 "127.0.0.1",
                 0,
                 "n1",
-                64,
+                clients,
                 DEADLINE,
                 Reads.LEADER,
                 security,

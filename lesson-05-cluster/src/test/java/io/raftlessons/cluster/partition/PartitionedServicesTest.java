@@ -255,7 +255,10 @@ class PartitionedServicesTest {
     deaf = true; // The other nodes store the call, and take the partition over.
     List<String> ids = new ArrayList<>();
     ServiceCommand call = ServiceCommand.newBuilder().setInvoke(greeting()).build();
-    nodes.get("n2").services().callOnce(call, 20 * SECOND, reply -> ids.add(reply.getId()));
+    nodes
+        .get("n2")
+        .services()
+        .callOnce(call, 20 * SECOND, new CompletableFuture<>(), reply -> ids.add(reply.getId()));
     await(() -> !running("n1").isEmpty());
     assertThat(ids).isEmpty();
 
@@ -416,7 +419,11 @@ class PartitionedServicesTest {
     List<String> ids = new ArrayList<>();
     for (Invoke.Builder call : calls) {
       ServiceCommand command = ServiceCommand.newBuilder().setInvoke(call).build();
-      nodes.get(node).services().callOnce(command, 20 * SECOND, reply -> ids.add(reply.getId()));
+      nodes
+          .get(node)
+          .services()
+          .callOnce(
+              command, 20 * SECOND, new CompletableFuture<>(), reply -> ids.add(reply.getId()));
     }
     await(() -> ids.size() == calls.size());
     return ids;

@@ -90,7 +90,7 @@ class WaitingCallersTest {
         .setInput(ByteString.copyFromUtf8("Anna"));
     WeakReference<ByteString> input = new WeakReference<>(command.getInvoke().getInput());
     CompletableFuture<ServiceCalls.Output> output =
-        node.callOnce(command.build(), 1_000_000_000, reply -> {});
+        node.callOnce(command.build(), 1_000_000_000, new CompletableFuture<>(), reply -> {});
     command.getInvokeBuilder().clearInput();
     pass(Duration.ofSeconds(1));
 
@@ -105,30 +105,17 @@ class WaitingCallersTest {
   }
 
   @Test
-  void callersThatHaveWaitedLongestAreSentAwayIfThereAreTooMany() {
-    calls.limitCallers(2);
-    CompletableFuture<ServiceCalls.Output> first = calls.output("inv_1");
-    pass(Duration.ofSeconds(5));
-    CompletableFuture<ServiceCalls.Output> second = calls.output("inv_2");
-    CompletableFuture<ServiceCalls.Output> third = calls.output("inv_3");
-    pass(Duration.ofSeconds(4));
-    assertThat(first).as("waits for less than 10 s").isNotDone();
+  void dismissedCallerLearnsHowToAttachWhileTheOthersKeepWaiting() {
+    CompletableFuture<ServiceCallException> dismissal = new CompletableFuture<>();
+    CompletableFuture<ServiceCalls.Output> first = calls.output("inv_1", dismissal);
+    CompletableFuture<ServiceCalls.Output> second =
+        calls.output("inv_1", new CompletableFuture<>());
+    dismissal.complete(new ServiceCallException(503, "too many clients wait"));
+    pass(Duration.ofMinutes(5));
 
-    pass(Duration.ofSeconds(20));
-    assertThatThrownBy(first::join)
+    assertThatThrownBy(() -> first.getNow(null))
         .hasCauseInstanceOf(ServiceCallException.class)
         .hasMessageContaining("GET /restate/invocation/inv_1/attach returns its output");
-    assertThat(second).isNotDone();
-    assertThat(third).isNotDone();
-  }
-
-  @Test
-  void callersMayWaitForeverIfThereAreFewOfThem() {
-    calls.limitCallers(2);
-    CompletableFuture<ServiceCalls.Output> first = calls.output("inv_1");
-    CompletableFuture<ServiceCalls.Output> second = calls.output("inv_1");
-    pass(Duration.ofMinutes(5));
-    assertThat(first).isNotDone();
     assertThat(second).isNotDone();
   }
 }
