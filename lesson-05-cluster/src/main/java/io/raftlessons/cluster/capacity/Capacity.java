@@ -110,6 +110,9 @@ public final class Capacity {
 
   private volatile Supplier<Collection<String>> members = List::of;
 
+  /** Returns how many bytes of the state's room the connections of clients occupy. */
+  private volatile LongSupplier lentBytes = () -> 0;
+
   /** The limit for the heaps and members that were seen last; null before the first call. */
   private volatile @Nullable Limit limit;
 
@@ -222,6 +225,16 @@ public final class Capacity {
   /** Returns the size of this node's state without its idempotency keys. */
   public long stateBytes() {
     return state.all().getAsLong();
+  }
+
+  /** Lets {@link #occupiedBytes} count the heap that the connections of clients have borrowed. */
+  public void lendTo(LongSupplier borrowedBytes) {
+    lentBytes = borrowedBytes;
+  }
+
+  /** Returns the part of the state's room that calls in progress cannot borrow. */
+  public long occupiedBytes() {
+    return stateBytes() + lentBytes.getAsLong();
   }
 
   private Limit limit() {

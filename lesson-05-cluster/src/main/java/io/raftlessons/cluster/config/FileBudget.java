@@ -16,6 +16,9 @@ public record FileBudget(int limit) {
 
   private static final int ADMIN_CONNECTIONS = 256;
 
+  /** The descriptors that clients leave by default, if the limit is high enough. */
+  private static final int BESIDE_CLIENTS = 4096;
+
   /** Returns the budget for the limit that the operating system has set, if it has set one. */
   public static FileBudget ofThisProcess() {
     long limit =
@@ -23,6 +26,11 @@ public record FileBudget(int limit) {
             ? unix.getMaxFileDescriptorCount()
             : 0;
     return new FileBudget(limit > 0 ? Ints.saturatedCast(limit) : Integer.MAX_VALUE);
+  }
+
+  /** Returns the most connections of clients with {@code max-connections = auto}. */
+  public int automaticClients() {
+    return Math.min(mostClients(), Math.max(limit / 4, limit - BESIDE_CLIENTS));
   }
 
   /** Returns the most connections of clients that the user can ask for. */

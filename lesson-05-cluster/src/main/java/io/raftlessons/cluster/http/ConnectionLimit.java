@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class ConnectionLimit implements SelectorManager.AcceptListener {
   private final LimitWarning warning =
       new LimitWarning(
-          "all {} connections for clients are open, so further clients wait. Raise 'max-connections'");
+          "all {} connections for clients are open, so further clients wait. 'max-connections' sets the limit; with auto, it grows with 'heap' and the limit of open files");
 
   private final IntSupplier limit;
   private final Set<SelectableChannel> open = new HashSet<>();

@@ -28,7 +28,7 @@ final class WaitingClients {
 
   private final LimitWarning warning =
       new LimitWarning(
-          "more than {} clients wait for outputs, so those that have waited longest get status 503. Call long handlers with /send, or raise 'max-connections'");
+          "more than {} clients wait for outputs, so those that have waited longest get status 503. Call long handlers with /send, or allow more connections: see 'max-connections'");
 
   private final boolean tls;
 

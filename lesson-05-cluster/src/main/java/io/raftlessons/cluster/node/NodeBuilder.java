@@ -247,7 +247,7 @@ public final class NodeBuilder {
             partitions.groups(),
             division::of,
             setup.maxCalls(),
-            () -> MemoryBudget.OF_THIS_PROCESS.builtInCalls(capacity.stateBytes()));
+            () -> MemoryBudget.OF_THIS_PROCESS.builtInCalls(capacity.occupiedBytes()));
     return new Node(
         log,
         machine,

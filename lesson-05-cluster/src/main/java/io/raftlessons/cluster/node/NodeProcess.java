@@ -369,6 +369,7 @@ final class NodeProcess implements AutoCloseable {
                 host.loop("router"),
                 metrics.registry(),
                 Optional.of(node.services())));
+    node.capacity().lendTo(ingress::borrowedBytes);
     return view;
   }
 

@@ -141,7 +141,7 @@ public final class Partitions implements Partition.Siblings {
     SendWindows windows = new SendWindows(options.windows());
     AppendQueue.Memory queues =
         new AppendQueue.Memory(
-            () -> MemoryBudget.OF_THIS_PROCESS.queuedRecords(context.capacity().stateBytes()));
+            () -> MemoryBudget.OF_THIS_PROCESS.queuedRecords(context.capacity().occupiedBytes()));
     long firstRequest = random.nextLong() >>> 1;
     partitions =
         IntStream.range(0, options.count())

@@ -88,7 +88,7 @@ public final class HttpFuzzer {
           "/health/",
           "/%68ealth",
           "/health%00",
-          "/" + "y".repeat(9_000),
+          "/" + "y".repeat(33_000),
           "/KeyValue/" + "k".repeat(257) + "/get",
           "/KeyValue/" + "%41".repeat(256) + "/get",
           "/ /",
@@ -195,7 +195,7 @@ public final class HttpFuzzer {
           "x-deadline-ms: 99999999999999999999",
           "x-deadline-ms:",
           "x-deadline-ms: 999999999",
-          "x: " + "y".repeat(9_000),
+          "x: " + "y".repeat(33_000),
           "x: " + "y".repeat(4_000));
   private static final List<String> BODIES =
       List.of(

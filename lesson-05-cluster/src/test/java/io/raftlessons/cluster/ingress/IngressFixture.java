@@ -3,6 +3,8 @@ package io.raftlessons.cluster.ingress;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.raftlessons.cluster.config.ClientBudget;
+import io.raftlessons.cluster.config.MemoryBudget;
 import io.raftlessons.cluster.config.Reads;
 import io.raftlessons.cluster.http.HttpSecurity;
 import io.raftlessons.cluster.http.LocalHttp;
@@ -72,10 +74,10 @@ final class IngressFixture implements AutoCloseable {
   }
 
   IngressFixture(Deployment deployment, HttpSecurity security) {
-    this(deployment, security, 64);
+    this(deployment, security, connections(64, security));
   }
 
-  IngressFixture(Deployment deployment, HttpSecurity security, int clients) {
+  IngressFixture(Deployment deployment, HttpSecurity security, ClientBudget clients) {
     services = new LocalServices(loop, deployment);
     ingress =
         new Ingress(
@@ -116,7 +118,14 @@ final class IngressFixture implements AutoCloseable {
     ingress =
         new Ingress(
             new Ingress.Options(
-                "127.0.0.1", 0, "n1", maxConnections, deadline, Reads.LEADER, security, List.of()),
+                "127.0.0.1",
+                0,
+                "n1",
+                connections(maxConnections, security),
+                deadline,
+                Reads.LEADER,
+                security,
+                List.of()),
             router(maxConcurrent),
             () -> rules,
             () -> 0,
@@ -125,6 +134,11 @@ final class IngressFixture implements AutoCloseable {
             Optional.empty(),
             idle,
             body);
+  }
+
+  private static ClientBudget connections(int max, HttpSecurity security) {
+    return new ClientBudget(
+        MemoryBudget.OF_THIS_PROCESS, security.tls().isPresent(), max, false, ClientBudget.LEAST);
   }
 
   private Router router(int maxConcurrent) {

@@ -63,9 +63,9 @@ class LimitsTest {
       assertError(http.raw("NONSENSE\r\n\r\n"), 400, "ingress");
       assertError(http.raw("GET / HTTP/9.9\r\nHost: x\r\n\r\n"), 505, "ingress");
       assertError(http.raw("GET / HTTP/1.1\r\n\r\n"), 400, "ingress");
-      String header = "x: " + "y".repeat(9_000) + "\r\n\r\n";
+      String header = "x: " + "y".repeat(33_000) + "\r\n\r\n";
       assertError(http.raw("GET / HTTP/1.1\r\nHost: x\r\n" + header), 431, "ingress");
-      assertError(http.raw("GET /" + "y".repeat(9_000) + " HTTP/1.1\r\n\r\n"), 414, "ingress");
+      assertError(http.raw("GET /" + "y".repeat(33_000) + " HTTP/1.1\r\n\r\n"), 414, "ingress");
       String chunks = POST + "Transfer-Encoding: chunked\r\nConnection: close\r\n\r\nzz\r\n1\r\n";
       assertError(http.raw(chunks), 400, "ingress");
     }

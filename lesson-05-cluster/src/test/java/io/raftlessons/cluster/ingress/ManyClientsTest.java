@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.io.Closer;
+import io.raftlessons.cluster.config.ClientBudget;
+import io.raftlessons.cluster.config.MemoryBudget;
 import io.raftlessons.cluster.http.Admission;
 import io.raftlessons.cluster.security.TestTls;
 import io.raftlessons.cluster.services.wire.Deployment;
@@ -16,6 +18,7 @@ import java.io.InputStream;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -55,8 +58,18 @@ class ManyClientsTest {
   private IngressFixture http;
 
   private void start(int connections) throws IOException {
+    start(connections, 1);
+  }
+
+  /** Starts an ingress whose heap has only the least share for buffers, 6 MiB. */
+  private void start(int connections, int turns) throws IOException {
+    MemoryBudget memory = new MemoryBudget(MemoryBudget.EMPTY_NODE);
     tls = TestTls.of(encrypted, directory);
-    http = new IngressFixture(DEPLOYMENT, tls.server(), connections);
+    http =
+        new IngressFixture(
+            DEPLOYMENT,
+            tls.server(),
+            new ClientBudget(memory, encrypted, connections, false, turns));
   }
 
   @AfterEach
@@ -152,5 +165,105 @@ class ManyClientsTest {
       }
     }
     assertThat(log.warnings()).singleElement().asString().contains("all 2 connections");
+  }
+
+  private static String withHeaders(String request, String lines) {
+    return request.replace("Host:", lines + "Host:");
+  }
+
+  private static String token(int bytes) {
+    return "x-token: " + "t".repeat(bytes) + "\r\n";
+  }
+
+  /** The fixture's router refuses more than 64 calls at once. */
+  @Test
+  void requestsBeyondTheTurnsWaitInsteadOfBeingRefused() throws IOException {
+    start(100, 4);
+    List<Socket> clients = new ArrayList<>();
+    for (int i = 0; i < 70; i++) {
+      clients.add(send(READ));
+      assertThat(answer(clients.get(i))).startsWith(OK);
+    }
+    http.group.hold();
+    for (Socket client : clients) {
+      send(client, READ);
+    }
+    await().until(() -> http.group.held() == 4);
+    http.group.release();
+    for (Socket client : clients) {
+      assertThat(answer(client)).startsWith(OK);
+    }
+  }
+
+  @Test
+  void noKindOfRequestKeepsTheOnlyTurn() throws IOException {
+    start(64);
+    sockets.register(http.connect());
+    call(GREET);
+    for (String request :
+        List.of(
+            "NONSENSE\r\n\r\n",
+            "GET /restate/health HTTP/1.0\r\n\r\n",
+            READ.replace("/Counter/k/get", "/restate/health"),
+            READ.replace("/Counter/k/get", "/restate/attach/inv_1"),
+            READ + READ,
+            withHeaders(READ, "Connection: close\r\n"),
+            withHeaders(READ, "Content-Length: 999999999999\r\n"))) {
+      assertThat(answer(send(request))).startsWith("HTTP/1.1 ");
+      send(request.substring(0, 8)).shutdownOutput();
+      assertThat(answer(send(READ))).as("after %s", request).startsWith(OK);
+    }
+  }
+
+  @Test
+  void uploadThatPausesLetsOtherRequestsPass() throws IOException {
+    start(8);
+    Socket upload =
+        send(
+            "POST /Counter/k/add HTTP/1.1\r\nHost: x\r\nExpect: 100-continue\r\nContent-Length: 1\r\n\r\n");
+    String proceed = "HTTP/1.1 100 Continue\r\n\r\n";
+    assertThat(upload.getInputStream().readNBytes(proceed.length()))
+        .asString(US_ASCII)
+        .isEqualTo(proceed);
+    assertThat(answer(send(READ))).startsWith(OK);
+    assertThat(answer(send(upload, "7"))).startsWith(OK).endsWith("7");
+  }
+
+  @Test
+  void longTokenReachesTheHandlerAndARefusalNamesTheLimits() throws IOException {
+    start(8);
+    call(withHeaders(GREET, token(32_000)));
+    assertThat(http.services().input().getSerializedSize()).isGreaterThan(32_000);
+    for (String lines : List.of(token(33_000), "a: b\r\n".repeat(2_000))) {
+      assertThat(answer(send(withHeaders(GREET, lines))))
+          .startsWith("HTTP/1.1 431 ")
+          .contains("more than 32768 bytes or 2000 fields");
+    }
+  }
+
+  @Test
+  void largeHeadsAreRefusedOnlyWhileWaitingClientsFillTheirShare() throws IOException {
+    start(64);
+    String lines = "a: b\r\n".repeat(1_900); // The share has room for 22 such heads.
+    List<Socket> callers = new ArrayList<>();
+    for (int i = 0; i < 22; i++) {
+      callers.add(call(withHeaders(GREET, lines)));
+    }
+    assertThat(answer(send(withHeaders(READ, lines))))
+        .startsWith("HTTP/1.1 429 ")
+        .contains("6 MiB");
+    assertThat(log.warnings()).singleElement().asString().contains("large headers");
+    assertThat(answer(send(READ))).startsWith(OK).doesNotContain("Connection: close");
+
+    finishCalls();
+    List<String> answers = new ArrayList<>();
+    for (Socket caller : callers) {
+      answers.add(answer(caller));
+      caller.shutdownOutput();
+    }
+    assertThat(answers)
+        .allMatch(text -> text.startsWith(OK))
+        .anyMatch(text -> text.contains("Connection: close"));
+    await().until(() -> answer(send(withHeaders(READ, lines))).startsWith(OK));
   }
 }

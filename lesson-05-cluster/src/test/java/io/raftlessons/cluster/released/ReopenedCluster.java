@@ -3,7 +3,9 @@ package io.raftlessons.cluster.released;
 import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.raftlessons.cluster.config.ClientBudget;
 import io.raftlessons.cluster.config.ClusterIdentity;
+import io.raftlessons.cluster.config.MemoryBudget;
 import io.raftlessons.cluster.config.Reads;
 import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.http.HttpSecurity;
@@ -198,7 +200,14 @@ final class ReopenedCluster implements AutoCloseable {
     Ingress ingress =
         new Ingress(
             new Ingress.Options(
-                "127.0.0.1", 0, name, 8, TIMEOUT, Reads.LEADER, HttpSecurity.NONE, List.of()),
+                "127.0.0.1",
+                0,
+                name,
+                new ClientBudget(MemoryBudget.OF_THIS_PROCESS, false, 8, false, 8),
+                TIMEOUT,
+                Reads.LEADER,
+                HttpSecurity.NONE,
+                List.of()),
             node.client(),
             node.capacity()::keyRules,
             node.capacity()::stateBytes,
