@@ -99,14 +99,17 @@ final class BodyReader {
   void read(Request request, Receiver receiver) {
     Reading reading = new Reading(request, receiver);
     if (request.getLength() > 2L * reading.maxBytes) {
-      reading.fail(tooLarge(reading.maxBytes));
+      reading.fail(tooLarge(request.getLength(), reading.maxBytes));
     } else {
       reading.read();
     }
   }
 
-  static HttpError tooLarge(int maxBytes) {
-    return new HttpError(413, HttpError.INGRESS, "the body is larger than " + maxBytes + " bytes")
+  static HttpError tooLarge(long bytes, int maxBytes) {
+    return new HttpError(
+            413,
+            HttpError.INGRESS,
+            "the body is larger than " + maxBytes + " bytes: it has at least " + bytes)
         .with("Connection", "close");
   }
 
@@ -193,7 +196,7 @@ final class BodyReader {
       // Read and discard up to twice the limit. Closing a connection with unread bytes resets it,
       // and the client would never see the error message.
       if (total > 2L * maxBytes || (last && total > maxBytes)) {
-        fail(tooLarge(maxBytes));
+        fail(tooLarge(total, maxBytes));
       } else if (last) {
         end(bytes.length == total ? bytes : Arrays.copyOf(bytes, (int) total), null);
       }

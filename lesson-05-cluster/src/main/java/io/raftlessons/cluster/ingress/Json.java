@@ -134,9 +134,11 @@ final class Json {
 
   private static String fitting(String canonical) {
     // A UTF-16 unit takes at most three bytes in UTF-8, so short texts need no exact count.
-    if (canonical.length() > BodyReader.MAX_BYTES / 3
-        && canonical.getBytes(StandardCharsets.UTF_8).length > BodyReader.MAX_BYTES) {
-      throw BodyReader.tooLarge(BodyReader.MAX_BYTES);
+    if (canonical.length() > BodyReader.MAX_BYTES / 3) {
+      int bytes = canonical.getBytes(StandardCharsets.UTF_8).length;
+      if (bytes > BodyReader.MAX_BYTES) {
+        throw BodyReader.tooLarge(bytes, BodyReader.MAX_BYTES);
+      }
     }
     return canonical;
   }

@@ -200,7 +200,8 @@ final class Services {
 
   private static String key(String key) {
     if (key.isEmpty() || key.length() > MAX_KEY) {
-      throw HttpError.badRequest("the key must have 1 to " + MAX_KEY + " characters");
+      throw HttpError.badRequest(
+          "the key must have 1 to " + MAX_KEY + " characters, but has " + key.length());
     }
     // The decoder replaces bytes that are not UTF-8 by U+FFFD.
     if (key.chars().anyMatch(c -> Character.isISOControl(c) || c == '\uFFFD')) {
@@ -216,7 +217,11 @@ final class Services {
           boolean visible = text.chars().allMatch(c -> c > ' ' && c < 0x7f);
           if (text.isEmpty() || text.length() > MAX_KEY || !visible) {
             throw HttpError.badRequest(
-                "idempotency-key must have 1 to " + MAX_KEY + " visible ASCII characters");
+                "idempotency-key must have 1 to "
+                    + MAX_KEY
+                    + " visible ASCII characters, but is '"
+                    + text
+                    + "'");
           }
         });
     return key;
@@ -229,7 +234,10 @@ final class Services {
       return longest;
     }
     if (!wished.get().matches("[1-9][0-9]{0,8}")) {
-      throw HttpError.badRequest("x-deadline-ms must be a number of milliseconds from 1");
+      throw HttpError.badRequest(
+          "x-deadline-ms must be a number of milliseconds from 1 to 999999999, but is '"
+              + wished.get()
+              + "'");
     }
     return Math.min(longest, Long.parseLong(wished.get()) * 1_000_000);
   }

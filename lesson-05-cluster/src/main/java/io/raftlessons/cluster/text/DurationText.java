@@ -13,7 +13,8 @@ import java.util.regex.Pattern;
 public final class DurationText {
   // The blanks are possessive. Otherwise the matcher would try every way to divide a run of blanks
   // among the optional parts, which takes hours for a few hundred of them.
-  private static final String NUMBER = "\\s*+(?:([0-9]{1,9})\\s*+";
+  // Clients write each delay in milliseconds, and 12 digits hold 31 years.
+  private static final String NUMBER = "\\s*+(?:([0-9]{1,12})\\s*+";
   private static final Pattern SHORT =
       Pattern.compile(
           (NUMBER + "d(?:ays?)?)?")

@@ -24,6 +24,9 @@ class DelayTest {
     "1 minute 500 ms, 60500",
     "PT10S, 10000",
     "P1DT1S, 86401000",
+    "1036800000ms, 1036800000",
+    "315360000000ms, 315360000000",
+    "PT87600H, 315360000000",
     "3650d, 315360000000"
   })
   void delayIsReadInMilliseconds(String text, long millis) {
@@ -50,20 +53,20 @@ class DelayTest {
         "1s1m",
         " ",
         "1234567890s",
-        "PT"
+        "PT",
+        "PT-5S",
+        "3651d",
+        "315360000001ms",
+        "9007199254740991ms",
+        "999999999999d 999999999999h",
+        "P99999999D"
       })
-  void otherTextIsRefusedWithAnExample(String text) {
+  void refusalNamesTheDelayAndTheLimit(String text) {
     assertThatExceptionOfType(HttpError.class)
         .isThrownBy(() -> RegisteredRoutes.delayMillis(text, true))
-        .withMessage("the delay must be like 10s, 500ms or PT10S");
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"PT-5S", "3651d", "999999999d", "P99999999D"})
-  void negativeAndVeryLongDelaysAreRefused(String text) {
-    assertThatExceptionOfType(HttpError.class)
-        .isThrownBy(() -> RegisteredRoutes.delayMillis(text, true))
-        .withMessage("the delay must be between 0 and 3650 days");
+        .withMessage(
+            "the delay must be like 10s, 500ms or PT10S, and between 0 and 3650 days, but is '%s'",
+            text);
   }
 
   @Test

@@ -28,6 +28,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -110,6 +112,35 @@ class RegisteredRoutesTest {
       assertThat(ingress.post(path, "").body()).as(path).contains("because it is private");
     }
     assertThat(ingress.services().running()).isZero();
+  }
+
+  @Test
+  void callMayHaveAHundredHeaders() {
+    assertThat(sendWithHeaders(90).statusCode()).isEqualTo(202);
+    assertThat(sendWithHeaders(110).body()).containsPattern("at most 100 headers, but has 11.");
+  }
+
+  private HttpResponse<String> sendWithHeaders(int count) {
+    String[] headers =
+        IntStream.range(0, count)
+            .boxed()
+            .flatMap(i -> Stream.of("x-" + i, "v"))
+            .toArray(String[]::new);
+    return ingress.send("/Greeter/greet/send", "POST", BodyPublishers.noBody(), headers);
+  }
+
+  @Test
+  void refusalOfAKeyNamesTheKindOfKeyAndItsFault() {
+    String key = "k".repeat(1025);
+    assertThat(ingress.post("/Visits/" + key + "/add", "").body())
+        .contains("the key must have at most 1024 characters, but has 1025");
+    assertThat(
+            ingress
+                .send("/Greeter/greet", "POST", BodyPublishers.noBody(), "idempotency-key", key)
+                .body())
+        .contains("idempotency-key must have at most 1024 characters, but has 1025");
+    assertThat(ingress.post("/Visits/a%0Ab/add", "").body())
+        .contains("control characters", "a\\nb");
   }
 
   @Test
