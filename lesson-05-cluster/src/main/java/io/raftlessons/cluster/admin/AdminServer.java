@@ -19,8 +19,10 @@ import io.raftlessons.runtime.Reasons;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -61,7 +63,9 @@ public final class AdminServer implements AutoCloseable {
   /** Idle time during a request, and while the maximum number of connections is open. */
   private static final long IDLE_MILLIS = TimeUnit.SECONDS.toMillis(30);
 
-  private static final long MAX_REQUEST_BYTES = 4096;
+  /** The longest head and the longest body of a request. Either may contain a large token. */
+  private static final int MAX_REQUEST_BYTES = 16 << 10;
+
   private static final Logger log = LoggerFactory.getLogger(AdminServer.class);
   private static final JsonMapper JSON = AdminJson.MAPPER;
 
@@ -182,6 +186,7 @@ public final class AdminServer implements AutoCloseable {
     config.jetty.modifyHttpConfiguration(
         http -> {
           http.setIdleTimeout(IDLE_MILLIS);
+          http.setRequestHeaderSize(MAX_REQUEST_BYTES);
           http.setSendServerVersion(false);
         });
     config.routes.get("/health", this::health);
@@ -291,6 +296,31 @@ public final class AdminServer implements AutoCloseable {
         return HttpMethod.GET.asString();
       }
     }
+  }
+
+  /**
+   * Returns the body of a request.
+   *
+   * @throws ServiceCallException if the body is too long, so that {@link BodyBuffer} has cut it
+   */
+  static byte[] body(Context request) {
+    byte[] body;
+    try {
+      body = request.bodyInputStream().readAllBytes();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    long length = Math.max(body.length, request.req().getContentLengthLong());
+    if (length > MAX_REQUEST_BYTES) {
+      throw new ServiceCallException(
+          413,
+          String.format(
+              Locale.ROOT,
+              "the body has at least %d bytes, and the limit is %d",
+              length,
+              MAX_REQUEST_BYTES));
+    }
+    return body;
   }
 
   /** Writes the body of an answer. */

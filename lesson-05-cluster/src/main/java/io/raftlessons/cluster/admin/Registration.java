@@ -3,7 +3,11 @@ package io.raftlessons.cluster.admin;
 import io.raftlessons.cluster.services.ServiceCallException;
 import io.raftlessons.cluster.services.machine.Limits;
 import io.raftlessons.cluster.services.wire.Deployment;
+import io.raftlessons.cluster.services.wire.Handler;
 import io.raftlessons.cluster.services.wire.PutDeployment;
+import io.raftlessons.cluster.services.wire.Service;
+import io.raftlessons.cluster.text.DurationText;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -69,6 +73,26 @@ record Registration(
       throw refused(name + " must be like {\"name\":\"value\"}");
     }
     return texts;
+  }
+
+  /** Returns {@link #warnings}, and one for each retention that the cluster shortens. */
+  List<String> warningsFor(Deployment found) {
+    List<String> all = new ArrayList<>(warnings);
+    for (Service service : found.getServicesList()) {
+      for (Handler handler : service.getHandlersList()) {
+        Duration retention = Duration.ofMillis(handler.getRetention());
+        if (retention.compareTo(Limits.LONGEST_RETENTION) > 0) {
+          all.add(
+              "%s/%s asks for a retention of %s, but the cluster forgets its calls after %s"
+                  .formatted(
+                      service.getName(),
+                      handler.getName(),
+                      DurationText.format(retention),
+                      DurationText.format(Limits.LONGEST_RETENTION)));
+        }
+      }
+    }
+    return all;
   }
 
   PutDeployment command(Deployment found) {

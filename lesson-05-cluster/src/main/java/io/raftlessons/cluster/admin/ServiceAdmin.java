@@ -133,7 +133,9 @@ public final class ServiceAdmin implements AdminRoutes {
         stored.getId(),
         stored.getServicesList().stream().map(service -> service.getName()).toList());
     ObjectNode answer = ServiceJson.deployment(stored);
-    request.warnings().forEach(warning -> answer.withArrayProperty("warnings").add(warning));
+    request
+        .warningsFor(stored)
+        .forEach(warning -> answer.withArrayProperty("warnings").add(warning));
     AdminServer.json(ctx.status(reply.getCreated() ? 201 : 200), answer);
   }
 
@@ -181,7 +183,7 @@ public final class ServiceAdmin implements AdminRoutes {
 
   static JsonNode body(Context ctx) {
     try {
-      return JsonMapper.shared().readTree(ctx.bodyAsBytes());
+      return JsonMapper.shared().readTree(AdminServer.body(ctx));
     } catch (JacksonException e) {
       throw new ServiceCallException(400, "the body is not JSON");
     }

@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.admin;
 
 import io.raftlessons.cluster.services.ServiceCallException;
+import io.raftlessons.cluster.services.machine.Limits;
 import io.raftlessons.cluster.services.wire.ChangeService;
 import io.raftlessons.cluster.text.DurationText;
 import java.time.Duration;
@@ -8,8 +9,6 @@ import tools.jackson.databind.JsonNode;
 
 /** Reads the body of {@code PATCH /services/NAME}. */
 final class ServiceChange {
-  private static final Duration LONGEST = Duration.ofDays(365);
-
   private ServiceChange() {}
 
   /**
@@ -45,10 +44,13 @@ final class ServiceChange {
 
   private static long millis(JsonNode value) {
     return DurationText.parse(value.asString(""))
-        .filter(time -> !time.isNegative() && time.compareTo(LONGEST) <= 0)
+        .filter(time -> !time.isNegative() && time.compareTo(Limits.LONGEST_RETENTION) <= 0)
         .map(Duration::toMillis)
         .orElseThrow(
-            () -> refused("idempotency_retention must be like 30s, 12h or PT12H, up to 365d"));
+            () ->
+                refused(
+                    "idempotency_retention must be like 30s, 12h or PT12H, up to 365d, but is "
+                        + value));
   }
 
   private static ServiceCallException refused(String message) {

@@ -382,4 +382,44 @@ class ServiceAdminTest {
     assertThat(refused.statusCode()).isEqualTo(501);
     assertThat(refused.body()).contains("'cluster invocations'");
   }
+
+  @Test
+  void registrationTakesALargeTokenAndNamesTheLimitWithoutTheToken() throws Exception {
+    try (CannedService service = new CannedService()) {
+      assertThat(register(service, "z".repeat(15_000)).statusCode()).isEqualTo(201);
+
+      HttpResponse<String> refused = register(service, "z".repeat(17_000));
+      assertThat(refused.statusCode()).isEqualTo(413);
+      assertThat(refused.body()).containsPattern("17... bytes.*16384").doesNotContain("zzz");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"365, false", "366, true"})
+  void registrationWarnsOfARetentionThatTheClusterShortens(long days, boolean warns)
+      throws Exception {
+    try (CannedService service = new CannedService()) {
+      String retention = "\"workflowCompletionRetention\":" + days * 86_400_000;
+      service.manifest = service.manifest.replace("\"run\"", "\"run\"," + retention);
+
+      HttpResponse<String> answer = register(service, "token");
+      assertThat(answer.statusCode()).isEqualTo(201);
+      assertThat(answer.body().contains("Signup/run asks for a retention of " + days + "d"))
+          .isEqualTo(warns);
+    }
+  }
+
+  private HttpResponse<String> register(CannedService service, String token) throws Exception {
+    String body =
+        """
+        {"uri":"%s","use_http_11":true,"additional_headers":{"authorization":"%s"}}"""
+            .formatted(service.uri(), token);
+    return send("POST", "/deployments", body, "content-type", "application/json");
+  }
+
+  @Test
+  void requestWithLargeCookiesIsServed() throws Exception {
+    assertThat(send("GET", "/services", "", "cookie", "a=" + "b".repeat(15_000)).statusCode())
+        .isEqualTo(200);
+  }
 }

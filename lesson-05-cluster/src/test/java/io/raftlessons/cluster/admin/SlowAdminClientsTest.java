@@ -152,7 +152,7 @@ class SlowAdminClientsTest {
     String chunked =
         "POST /echo" + HOST + "Connection: close\r\nTransfer-Encoding: chunked\r\n\r\n";
     assertThat(answer(send(chunked + "1\r\na\r\n2\r\nbc\r\n0\r\n\r\n"))).endsWith("\r\nabc");
-    assertThat(answer(send(chunked + "1001\r\n" + "a".repeat(0x1001) + "\r\n0\r\n\r\n")))
+    assertThat(answer(send(chunked + "4001\r\n" + "a".repeat(0x4001) + "\r\n0\r\n\r\n")))
         .startsWith("HTTP/1.1 413 ");
   }
 }

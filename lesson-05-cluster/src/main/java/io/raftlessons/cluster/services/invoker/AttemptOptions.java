@@ -43,6 +43,9 @@ public record AttemptOptions(
           MemoryBudget.OF_THIS_PROCESS.attempts(),
           Integer.MAX_VALUE);
 
+  /** 100 years. Users write the largest number for "never", which overflows in nanoseconds. */
+  private static final long LONGEST_TIMEOUT_MILLIS = Duration.ofDays(36_500).toMillis();
+
   public AttemptOptions withMaxAttempts(int max) {
     return new AttemptOptions(
         inactivity,
@@ -98,10 +101,8 @@ public record AttemptOptions(
   /** Returns these options with the times of the handler, if its manifest has any. */
   AttemptOptions of(Handler handler) {
     return new AttemptOptions(
-        handler.getInactivityTimeout() == 0
-            ? inactivity
-            : Duration.ofMillis(handler.getInactivityTimeout()),
-        handler.getAbortTimeout() == 0 ? abort : Duration.ofMillis(handler.getAbortTimeout()),
+        timeout(handler.getInactivityTimeout(), inactivity),
+        timeout(handler.getAbortTimeout(), abort),
         collect,
         silence,
         longestMessage,
@@ -109,5 +110,9 @@ public record AttemptOptions(
         partBytes,
         memoryBytes,
         maxStreams);
+  }
+
+  private static Duration timeout(long millis, Duration usual) {
+    return millis == 0 ? usual : Duration.ofMillis(Math.min(millis, LONGEST_TIMEOUT_MILLIS));
   }
 }

@@ -75,8 +75,8 @@ public final class Discovery {
   /** Returns the error for a request that got no answer. */
   private ServiceCallException explained(IOException failure, String uri, Deployment address) {
     for (Throwable cause : Throwables.getCausalChain(failure)) {
-      if (cause instanceof ServiceCallException forbiddenAddress) {
-        return forbiddenAddress;
+      if (cause instanceof ServiceCallException refusal) {
+        return refusal;
       }
       if (cause instanceof UnknownHostException) {
         return new ServiceCallException(

@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.services.invoker;
 
 import com.google.protobuf.ByteString;
+import io.raftlessons.cluster.services.ServiceCallException;
 import io.raftlessons.cluster.services.wire.Deployment;
 import io.raftlessons.runtime.Reasons;
 import java.io.EOFException;
@@ -8,11 +9,13 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.eclipse.jetty.client.AsyncRequestContent;
@@ -22,6 +25,7 @@ import org.eclipse.jetty.client.HttpClient;
 import org.eclipse.jetty.client.HttpClientTransport;
 import org.eclipse.jetty.client.ProxyAuthenticationProtocolHandler;
 import org.eclipse.jetty.client.Request;
+import org.eclipse.jetty.client.Response;
 import org.eclipse.jetty.client.Response.CompleteListener;
 import org.eclipse.jetty.client.Result;
 import org.eclipse.jetty.client.WWWAuthenticationProtocolHandler;
@@ -58,6 +62,12 @@ public final class JettyServiceClient implements ServiceClient, AutoCloseable {
   private static final String PROTOCOL = "application/vnd.restate.invocation.v6";
   private static final int MAX_THREADS = 8;
   private static final int MAX_QUEUED = 10_000;
+
+  /** Room for all additional headers that fit into a registration, and for this client's own. */
+  private static final int MAX_HEAD_BYTES = 20 << 10;
+
+  /** The longest manifest, which is also the most that Jetty buffers of an answer. */
+  private static final int MAX_MANIFEST_BYTES = 2 << 20;
 
   /** How long it may take to connect to a service. */
   private static final long CONNECT_MILLIS = 5_000;
@@ -178,6 +188,7 @@ public final class JettyServiceClient implements ServiceClient, AutoCloseable {
     client.setConnectTimeout(CONNECT_MILLIS);
     client.setFollowRedirects(false);
     client.setMaxRequestsQueuedPerDestination(MAX_QUEUED);
+    client.setMaxRequestHeadersSize(MAX_HEAD_BYTES);
     client.setUserAgentField(null);
     client.setUseInputDirectByteBuffers(false); // Jetty allocates a buffer for most answers.
     try {
@@ -274,10 +285,16 @@ public final class JettyServiceClient implements ServiceClient, AutoCloseable {
    */
   Answer get(String uri, Deployment deployment, String accept, long timeoutMillis)
       throws IOException {
+    AtomicLong received = new AtomicLong();
     try {
       ContentResponse response =
           request(deployment, uri)
               .headers(headers -> headers.put("accept", accept))
+              .onResponseHeaders(
+                  answer ->
+                      limitManifest(answer, answer.getHeaders().getLongField("content-length")))
+              .onResponseContent(
+                  (answer, bytes) -> limitManifest(answer, received.addAndGet(bytes.remaining())))
               .timeout(timeoutMillis, TimeUnit.MILLISECONDS)
               .send();
       String server = response.getHeaders().get("x-restate-server");
@@ -294,6 +311,19 @@ public final class JettyServiceClient implements ServiceClient, AutoCloseable {
     } catch (ExecutionException e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
       throw new IOException(describe(cause), cause);
+    }
+  }
+
+  private static void limitManifest(Response answer, long bytes) {
+    if (bytes > MAX_MANIFEST_BYTES) {
+      answer.abort(
+          new ServiceCallException(
+              502,
+              String.format(
+                  Locale.ROOT,
+                  "the manifest of the service has at least %d bytes, and the limit is %d. Shorten its schemas and descriptions, or divide its services among several deployments",
+                  bytes,
+                  MAX_MANIFEST_BYTES)));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.services.invoker;
 
+import com.google.common.base.Ascii;
 import io.raftlessons.cluster.services.ServiceCallException;
 import io.raftlessons.cluster.services.wire.Deployment;
 import io.raftlessons.cluster.services.wire.Handler;
@@ -17,7 +18,8 @@ final class Manifest {
   /** The version of the service protocol that this server speaks. */
   static final int PROTOCOL = 6;
 
-  private static final String NAME = "[A-Za-z][A-Za-z0-9_.\\-]{0,127}";
+  private static final int MAX_NAME = 128;
+  private static final String NAME = "[A-Za-z_][A-Za-z0-9_.\\-]*";
   private static final JsonMapper JSON = new JsonMapper();
 
   private Manifest() {}
@@ -139,7 +141,7 @@ final class Manifest {
     }
     long millis = setting.asLong(0);
     if (millis < 0) {
-      throw broken("contains a negative time: " + name);
+      throw broken("contains a negative time: " + name + " is " + millis + " ms");
     }
     return Math.max(1, millis);
   }
@@ -150,8 +152,13 @@ final class Manifest {
 
   private static String name(JsonNode json) {
     String name = json.path("name").asString("");
-    if (!name.matches(NAME)) {
-      throw broken("contains an invalid name");
+    if (name.length() > MAX_NAME || !name.matches(NAME)) {
+      throw broken(
+          String.format(
+              Locale.ROOT,
+              "contains the invalid name '%s'. Use 1 to %d ASCII letters, digits, '_', '.' and '-', and begin with a letter or '_'",
+              Ascii.truncate(name, 2 * MAX_NAME, "..."),
+              MAX_NAME));
     }
     return name;
   }

@@ -30,7 +30,7 @@ final class ServiceUri {
    */
   static String normalize(String text) {
     if (text.length() > MAX_LENGTH) {
-      throw refused("the uri has more than " + MAX_LENGTH + " characters");
+      throw refused("the uri has more than " + MAX_LENGTH + " characters: it has " + text.length());
     }
     URI uri;
     try {

@@ -117,7 +117,7 @@ final class CallRetention {
         deployments
             .handler(state.getDeployment(), state.getService(), state.getHandler())
             .getRetention();
-    return Math.min(wanted, Invocations.LONGEST_DELAY_MILLIS);
+    return Math.min(wanted, Limits.LONGEST_RETENTION.toMillis());
   }
 
   private long clusterRetention() {

@@ -53,6 +53,9 @@ public record Limits(
     public static final Earlier RELEASED = new Earlier(1 << 20, 10_000);
   }
 
+  /** The longest retention of a handler. A longer one in a manifest counts as this one. */
+  public static final Duration LONGEST_RETENTION = Duration.ofDays(365);
+
   /**
    * The version of the limits with which a new cluster begins. Version 0 has no limits for the
    * length of keys and for the state of all objects, and keeps twice as many outputs. For the other

@@ -124,6 +124,22 @@ class AttemptTest {
   }
 
   @Test
+  void handlerWithTheLongestTimeoutsOfTheSdksIsCalled() {
+    InvokerFixture patient =
+        new InvokerFixture(
+            Handler.newBuilder()
+                .setName("greet")
+                .setInactivityTimeout(Long.MAX_VALUE)
+                .setAbortTimeout(Long.MAX_VALUE)
+                .build());
+    ScriptedStream stream = patient.callAndAccept();
+
+    patient.pass(Duration.ofMinutes(15));
+    assertThat(stream.requestEnded).isFalse();
+    assertThat(stream.aborted).isFalse();
+  }
+
+  @Test
   void j9EachMessageOfTheServiceProlongsTheTime() {
     ScriptedStream stream = test.callAndAccept();
     test.pass(Duration.ofSeconds(50));

@@ -36,6 +36,8 @@ public final class CannedService implements AutoCloseable {
   /** The HTTP status of all answers. */
   volatile int status = 200;
 
+  public volatile String manifest = MANIFEST;
+
   public CannedService() throws IOException {
     server = LocalHttp.server();
     server.createContext("/", this::answer);
@@ -51,7 +53,7 @@ public final class CannedService implements AutoCloseable {
     String path = exchange.getRequestURI().getPath();
     ByteString body =
         switch (path.substring(path.lastIndexOf('/') + 1)) {
-          case "discover" -> ByteString.copyFromUtf8(MANIFEST);
+          case "discover" -> ByteString.copyFromUtf8(manifest);
           case "store" -> bytes(setState("sum", "7"), output("7"), END);
           case "sleep" -> bytes(sleep(1, FAR_FUTURE), suspension(1));
           case "crash" -> bytes(error("out of order"));

@@ -167,4 +167,13 @@ class DiscoveryTest {
     call.endRequest();
     assertThat(answer.get(10, TimeUnit.SECONDS)).isEqualTo("status 200");
   }
+
+  @Test
+  void refusalOfALargeManifestNamesItsSizeAndTheLimit() {
+    service.manifest = " ".repeat(2_400_000);
+    assertThat(refusal(service.uri(), true))
+        .startsWith("502 ")
+        .contains("2400000", "2097152")
+        .doesNotContain("no service answers");
+  }
 }

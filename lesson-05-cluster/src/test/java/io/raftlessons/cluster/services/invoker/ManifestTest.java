@@ -199,4 +199,20 @@ class ManifestTest {
         .withMessageContaining("the manifest of the service " + reason)
         .satisfies(e -> assertThat(e.httpStatus()).isEqualTo(502));
   }
+
+  @Test
+  void namesMayBeginWithAnUnderscore() {
+    Service service =
+        read(with("{'name':'_internal','ty':'SERVICE','handlers':[{'name':'_tick'}]}"))
+            .getServices(0);
+    assertThat(service.getName()).isEqualTo("_internal");
+    assertThat(service.getHandlers(0).getName()).isEqualTo("_tick");
+  }
+
+  @Test
+  void refusalOfANameShowsTheNameAndTheRule() {
+    assertThatExceptionOfType(ServiceCallException.class)
+        .isThrownBy(() -> read(with("{'name':'A','ty':'SERVICE','handlers':[{'name':'$pay'}]}")))
+        .withMessageContainingAll("'$pay'", "128");
+  }
 }
