@@ -118,9 +118,18 @@ public final class GradeLesson {
 
   /** Records the report, unless a reader of the book has only asked for the progress. */
   private static void record(GradeReport report) throws IOException {
-    if (!report.rows().isEmpty() && hasBegun(report)) {
+    if (!System.getProperty("test", "").isEmpty()) {
+      if (!report.red().isEmpty()) { // One test that passes does not finish an exercise.
+        recordFailure(report.red().get(0).test(), exerciseForHint(report));
+      }
+    } else if (!report.rows().isEmpty() && hasBegun(report)) {
       LastReport.recordExercises(System.getProperty("ex", ""), exerciseForHint(report));
     }
+  }
+
+  /** Lets later commands continue with an exercise, and with a check that has its failed test. */
+  public static void recordFailure(GradedTest test, String exercise) throws IOException {
+    LastReport.recordExercises(test.exercises().contains(exercise) ? exercise : "", exercise);
   }
 
   /** Returns the exercise at fault, or else the first unwritten one, or else the graded one. */

@@ -11,7 +11,6 @@ import io.raftlessons.course.grading.GradeLesson;
 import io.raftlessons.course.grading.GradeReport;
 import io.raftlessons.course.grading.GradedTest;
 import io.raftlessons.course.grading.GradedTests;
-import io.raftlessons.course.lab.launcher.LastReport;
 import io.raftlessons.course.testrun.ShownCheck;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -74,10 +73,9 @@ record ExerciseVerdict(Lesson lesson) {
     }
     GradeReport.Red first = red.get(0);
     String exercise = alone.isEmpty() ? first.exercise() : alone;
-    boolean isTestOfExercise = first.test().exercises().contains(exercise);
     if (StudentImplementation.isInClone()) {
       ShownCheck.of("exercises").save(first.test().id());
-      LastReport.recordExercises(isTestOfExercise ? exercise : "", exercise);
+      GradeLesson.recordFailure(first.test(), exercise);
     }
     return Optional.of(
         "Your exercise %s fails the test \"%s\".%nTo see why: %s"

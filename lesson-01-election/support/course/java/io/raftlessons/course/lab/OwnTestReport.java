@@ -132,7 +132,7 @@ record OwnTestReport(Lesson lesson, Consumer<String> out) {
       return Optional.empty();
     }
     return Optional.of(
-        "your %s tests the MyRaft of an earlier lesson. Begin it with '%s', and import no other MyRaft."
+        "your %s tests the MyRaft of an earlier lesson. Begin it with '%s', and adapt it to this lesson's MyRaft."
             .formatted(test.name(), packageLine(test.lesson())));
   }
 
