@@ -43,6 +43,19 @@ public sealed interface ServiceEvent {
   record Ended(String id, String service, String handler, ByteString output)
       implements ServiceEvent {}
 
+  /**
+   * A step has brought an invocation or its object above 80 % of a limit. A journal is reported
+   * again with each further step.
+   *
+   * @param usage for example "40001 of 50000 entries"
+   */
+  record NearLimit(String id, CallLimit limit, String usage) implements ServiceEvent {}
+
+  /** A limit ends this invocation with an error. The event {@link Ended} follows. */
+  record OverLimit(
+      String id, String service, String handler, CallLimit limit, String error, long logTimeMillis)
+      implements ServiceEvent {}
+
   /** The quorum time of the next timer has changed; Long.MAX_VALUE if there is no timer. */
   record NextDue(long quorumTimeMillis) implements ServiceEvent {}
 

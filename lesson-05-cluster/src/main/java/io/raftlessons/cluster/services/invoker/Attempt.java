@@ -71,6 +71,7 @@ final class Attempt {
   private final FrameDecoder decoder;
   private final AttemptQueue.Ticket ticket;
   private final AttemptMemory memory;
+  private final SilentDeployments silentDeployments;
 
   private AttemptState state = AttemptState.QUEUED;
   private AttemptStart start;
@@ -131,12 +132,14 @@ final class Attempt {
       AttemptStart start,
       AttemptOptions options,
       AttemptQueue queue,
+      SilentDeployments silentDeployments,
       Function<ServiceCommand.Builder, CompletableFuture<ServiceReply>> append,
       LongSupplier numbers,
       Consumer<Attempt> over) {
     this.loop = loop;
     this.start = start.withoutFrames();
     this.options = options;
+    this.silentDeployments = silentDeployments;
     this.append = append;
     this.numbers = numbers;
     this.over = over;
@@ -174,19 +177,19 @@ final class Attempt {
   }
 
   /** Opens the stream and sends the journal. */
-  void open(ServiceClient client, AttemptStart current) {
+  void open(ServiceClient client, AttemptStart current, ByteString replay) {
     state = AttemptState.RUNNING;
     start = current.withoutFrames();
     number = numbers.getAsLong();
     knownEntries = current.journalSize();
-    openClosures = closuresWithoutResult(current);
+    openClosures = closuresWithoutResult(replay);
     stream = client.open(start.deployment(), start.path(), start.id(), new PostedListener());
     CompletableFuture<Void> sent = new CompletableFuture<>();
-    stream.send(current.frames(), () -> sent.complete(null));
+    stream.send(replay, () -> sent.complete(null));
     if (sent.isDone()) {
       ticket.holdReplay(0);
     } else {
-      ticket.holdReplay(copiedBytes(current.frames()));
+      ticket.holdReplay(copiedBytes(replay));
       sent.thenRun(() -> loop.execute(() -> ticket.holdReplay(0)));
     }
     if (start.deployment().getRequestResponse()) {
@@ -202,10 +205,10 @@ final class Attempt {
   }
 
   /** Returns how many closures the service runs again without announcing them again. */
-  private static int closuresWithoutResult(AttemptStart start) {
+  private int closuresWithoutResult(ByteString replay) {
     int open = 0;
     try {
-      for (Piece entry : new FrameDecoder().take(start.frames(), Integer.MAX_VALUE)) {
+      for (Piece entry : new FrameDecoder().take(replay, Integer.MAX_VALUE)) {
         if (entry.type() == MessageType.RUN) {
           open++;
         } else if (entry.type() == MessageType.completionOf(MessageType.RUN)) {
@@ -359,6 +362,7 @@ final class Attempt {
       more.run(); // to read the end of the stream
       return;
     }
+    silentDeployments.answered(deployment());
     cancelSilenceHint();
     active();
     memory.received(bytes.size());
@@ -642,19 +646,13 @@ final class Attempt {
   }
 
   /**
-   * Tells the operator that the service has accepted the call and says nothing, in the log of this
-   * node and in the description of the invocation. The attempt goes on.
+   * Shows in the description of the invocation that the service says nothing. The attempt goes on.
    */
   private void explainSilence() {
-    String problem =
-        String.format(
-            Locale.ROOT,
-            "service %s has not answered %s for %d s. If it uses the TypeScript SDK, it needs Node 22",
-            start.deployment().getUri(),
-            start.path(),
-            options.silence().toSeconds());
-    LOG.warn(problem);
-    describe(problem);
+    describe(silentDeployments.explain(start, options.silence()));
+    Duration rest = SilentDeployments.LONG_SILENCE.minus(options.silence());
+    silenceHint =
+        loop.schedule(Math.max(0, rest.toNanos()), () -> silentDeployments.warnIfSuspect(start));
   }
 
   private void explainWaitLater() {

@@ -12,8 +12,8 @@ import java.time.Duration;
  *     service that still waits must suspend
  * @param abort after this further time without a message, the stream is cut
  * @param collect how long messages that need no answer wait for others, to share a log record
- * @param silence after this time without an answer, the log gives a hint. A stream that is still
- *     open this long after the last message is cut
+ * @param silence after this time without an answer, the call's description says so. A stream that
+ *     is still open this long after the last message is cut
  * @param longestMessage the longest message of a service, in bytes. The call of a service that
  *     sends a longer one ends
  * @param maxAttempts the most attempts that run at the same time in one deployment

@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.services.invoker;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftlessons.cluster.config.StopLimits;
 import io.raftlessons.cluster.services.AttemptStart;
@@ -50,6 +51,9 @@ public final class Invoker {
   /** Time without a message after which an attempt gives its slot to an invocation that waits. */
   private static final Duration SILENCE_IF_FULL = Duration.ofMillis(250);
 
+  /** A handler may sleep for centuries, which would overflow a timer in nanoseconds. */
+  private static final long LONGEST_TIMER_MILLIS = Duration.ofDays(365).toMillis();
+
   private static final long SHORTEST_TIMER_NANOS = 5_000_000;
   private static final Logger LOG = LoggerFactory.getLogger(Invoker.class);
 
@@ -70,6 +74,7 @@ public final class Invoker {
 
   private final AttemptOptions options;
   private final AttemptQueue queue;
+  private final SilentDeployments silentDeployments = new SilentDeployments();
 
   /** Added to the limit of a drain, so that a closure that ends just in time is still stored. */
   private final long storeNanos;
@@ -295,6 +300,7 @@ public final class Invoker {
     List<Attempt> aborted = List.copyOf(current.values());
     current.clear();
     slots.clear();
+    silentDeployments.clear();
     aborted.forEach(Attempt::abort);
     completeDrainIfIdle();
   }
@@ -362,6 +368,7 @@ public final class Invoker {
             start,
             options.of(start.handler()),
             queue,
+            silentDeployments,
             this::append,
             () -> ++lastAttempt,
             this::onAttemptEnded);
@@ -371,8 +378,9 @@ public final class Invoker {
             attempt.deployment(),
             id -> new AttemptQueue.Slots(() -> drained == null ? options.maxAttempts() : 0));
     Runnable load = () -> starter.start(attempt.id(), latest -> loaded(attempt, latest));
-    if (attempt.enqueue(ofDeployment, start.frames(), load)) {
-      attempt.open(client, start);
+    ByteString replay = start.frames();
+    if (attempt.enqueue(ofDeployment, replay, load)) {
+      attempt.open(client, start, replay);
     } else {
       makeRoomLater();
     }
@@ -386,7 +394,7 @@ public final class Invoker {
     if (drained == null
         && latest.isPresent()
         && latest.get().deployment().getId().equals(attempt.deployment())) {
-      attempt.open(client, latest.get());
+      attempt.open(client, latest.get(), latest.get().frames());
     } else {
       attempt.abort();
       latest.ifPresent(this::enqueue);
@@ -453,7 +461,7 @@ public final class Invoker {
     if (dueAt == Long.MAX_VALUE) {
       return;
     }
-    long millis = Math.max(0, dueAt - quorumTime.getAsLong());
+    long millis = Math.min(Math.max(0, dueAt - quorumTime.getAsLong()), LONGEST_TIMER_MILLIS);
     long wait = Math.max(SHORTEST_TIMER_NANOS << timersTooEarly, millis * 1_000_000);
     long of = epoch;
     due =

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftlessons.cluster.log.Rules.Rule;
 import io.raftlessons.cluster.services.AttemptStart;
+import io.raftlessons.cluster.services.CallLimit;
 import io.raftlessons.cluster.services.machine.Allowance.Use;
 import io.raftlessons.cluster.services.machine.RefusedCommandException.Lack;
 import io.raftlessons.cluster.services.machine.wire.InvocationState;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class Attempts {
   private static final int MAX_ERROR_LENGTH = 1_000;
 
-  private final CallLimits limits;
+  private final LimitChecks limits;
   private final Deployments deployments;
   private final VirtualObjects objects;
   private final Invocations invocations;
@@ -41,7 +42,7 @@ final class Attempts {
   private final Commands commands;
 
   Attempts(
-      CallLimits limits,
+      LimitChecks limits,
       Deployments deployments,
       VirtualObjects objects,
       Invocations invocations,
@@ -65,9 +66,8 @@ final class Attempts {
     // A deployment cannot be removed while an invocation needs it.
     Deployment deployment =
         Objects.requireNonNull(deployments.directory().deployments().get(chosen), chosen);
-    List<ByteString> frames = new ArrayList<>();
-    frames.add(Frame.of(MessageType.START, startMessage(invocation)).toBytes());
-    invocation.journal().entries().forEach(entry -> frames.add(entry.value().toBytes()));
+    VirtualObject object = objects.get(invocation.object());
+    long time = invocations.time();
     // Old calls that fail again and again must not starve the calls that can end and make room.
     boolean yields = state.getFailures() > 0 && !table.journals().isLargestHere(invocation);
     return Optional.of(
@@ -76,12 +76,19 @@ final class Attempts {
             deployment,
             deployments.handler(chosen, state.getService(), state.getHandler()),
             "/invoke/" + state.getService() + "/" + state.getHandler(),
-            ByteString.copyFrom(frames), // shares the memory of the journal
+            () -> replay(invocation, object, time),
             invocation.journal().size(),
             yields ? invocations.quorumTime() : state.getCreated()));
   }
 
-  private Start startMessage(Invocation invocation) {
+  private static ByteString replay(Invocation invocation, VirtualObject object, long time) {
+    List<ByteString> frames = new ArrayList<>();
+    frames.add(Frame.of(MessageType.START, startMessage(invocation, object, time)).toBytes());
+    invocation.journal().entries().forEach(entry -> frames.add(entry.value().toBytes()));
+    return ByteString.copyFrom(frames); // shares the memory of the journal
+  }
+
+  private static Start startMessage(Invocation invocation, VirtualObject object, long time) {
     InvocationState state = invocation.state();
     Start.Builder start =
         Start.newBuilder()
@@ -90,10 +97,9 @@ final class Attempts {
             .setKnownEntries(invocation.journal().size())
             .setKey(state.getKey())
             .setRetryCountSinceLastStoredEntry(state.getFailures())
-            .setDurationSinceLastStoredEntry(invocations.time() - state.getLastProgress())
+            .setDurationSinceLastStoredEntry(time - state.getLastProgress())
             .setRandomSeed(InvocationIds.randomSeed(state.getId()));
-    for (PersistentMap.Entry<String, ByteString> value :
-        objects.get(invocation.object()).values()) {
+    for (PersistentMap.Entry<String, ByteString> value : object.values()) {
       start.addStateMap(
           StateEntry.newBuilder().setKey(VirtualObject.bytes(value.key())).setValue(value.value()));
     }
@@ -161,6 +167,8 @@ final class Attempts {
     if (failure.getWaiting()) {
       table.put(invocation.with(state -> state.setLastError(failure.getReason())));
     } else if (failure.getCode() != 0) {
+      // The invoker sets a code only for a message that is too long.
+      limits.reportEnd(invocation, CallLimit.MESSAGE_BYTES, failure.getReason());
       invocations.end(
           invocation, Notifications.failedOutput(failure.getCode(), failure.getReason()));
     } else {
@@ -250,6 +258,7 @@ final class Attempts {
     Invocation invocation = invocations.running(id);
     String reason = Reasons.of(refused);
     if (refused.terminalCode() != 0) {
+      refused.limit().ifPresent(limit -> limits.reportEnd(invocation, limit, reason));
       invocations.end(invocation, Notifications.failedOutput(refused.terminalCode(), reason));
     } else if (refused.lack() != Lack.NOTHING && invocations.rules().has(Rule.WAITS_FOR_ROOM)) {
       // The service's retry policy does not apply, because it could pause or kill a healthy call.

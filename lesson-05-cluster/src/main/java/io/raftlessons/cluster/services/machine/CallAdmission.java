@@ -158,7 +158,7 @@ final class CallAdmission {
       return Replies.invalid(
           call.getService() + (call.getKey().isEmpty() ? " needs a key" : " has no keys"));
     }
-    int keyLength = Math.max(call.getKey().length(), call.getIdempotencyKey().length());
+    int keyLength = keyLength(call);
     if (keyLength > limits.maxKeyLength()) {
       return Replies.invalid(
           String.format(
@@ -233,6 +233,11 @@ final class CallAdmission {
       invocations.add(description, input);
     }
     return Replies.invocation(call.getId(), true);
+  }
+
+  /** Returns the length of the key of a call or of its idempotency key, whichever is longer. */
+  static int keyLength(Invoke call) {
+    return Math.max(call.getKey().length(), call.getIdempotencyKey().length());
   }
 
   private boolean keysNeedWholeInput() {

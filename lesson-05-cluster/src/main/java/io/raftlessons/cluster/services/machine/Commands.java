@@ -36,13 +36,13 @@ import java.util.function.UnaryOperator;
  * then it is also in the journal, so that no later attempt repeats it.
  */
 final class Commands {
-  private final CallLimits limits;
+  private final LimitChecks limits;
   private final VirtualObjects objects;
   private final Invocations invocations;
   private final InvocationTable table;
   private final Messages messages;
 
-  Commands(CallLimits limits, VirtualObjects objects, Invocations invocations) {
+  Commands(LimitChecks limits, VirtualObjects objects, Invocations invocations) {
     this.limits = limits;
     this.objects = objects;
     this.invocations = invocations;
@@ -287,7 +287,7 @@ final class Commands {
                     journals.admitsMessage(bytes, isHere, message.hasWaiter())
                         || invocations.admission().opensAllowanceFor(call));
     if (planned.getStatus() == Status.INVALID) {
-      throw RefusedCommandException.terminal(400, planned.getText());
+      throw limits.refusalOf(call, planned.getText());
     }
     if (planned.getStatus() == Status.BUSY) {
       throw journals.refusal(command.content().size());

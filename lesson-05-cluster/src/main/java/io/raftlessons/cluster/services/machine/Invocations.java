@@ -292,7 +292,7 @@ final class Invocations {
     Invocation changed = invocation.withCommand(stamped(command));
     if (command.requestsAck()) {
       CommandAck ack =
-          CommandAck.newBuilder().setCommandIndex(invocation.journal().countCommands()).build();
+          CommandAck.newBuilder().setCommandIndex(invocation.journal().commands()).build();
       events.accept(
           new ServiceEvent.Notified(
               invocation.id(),

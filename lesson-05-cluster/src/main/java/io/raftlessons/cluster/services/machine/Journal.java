@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param entries by index, from 0
  * @param notifications for each {@link NotificationId}, the index of the latest entry
  * @param weight the size of the entries in bytes, with {@link #ENTRY_OVERHEAD} for each
+ * @param commands the number of entries that are commands
  * @param openCalls the number of calls whose results have not arrived
  * @param openAttaches the number of attach commands whose results have not arrived
  */
@@ -20,9 +21,11 @@ public record Journal(
     PersistentMap<Integer, Frame> entries,
     PersistentMap<String, Integer> notifications,
     long weight,
+    int commands,
     int openCalls,
     int openAttaches) {
-  static final Journal EMPTY = new Journal(PersistentMap.empty(), PersistentMap.empty(), 0, 0, 0);
+  static final Journal EMPTY =
+      new Journal(PersistentMap.empty(), PersistentMap.empty(), 0, 0, 0, 0);
 
   /** About what an entry needs in memory in addition to its content. */
   static final long ENTRY_OVERHEAD = 128;
@@ -46,14 +49,6 @@ public record Journal(
     return true;
   }
 
-  int countCommands() {
-    int commands = 0;
-    for (PersistentMap.Entry<Integer, Frame> entry : entries) {
-      commands += MessageType.isCommand(entry.value().type()) ? 1 : 0;
-    }
-    return commands;
-  }
-
   @Nullable Frame last(int type) {
     for (int i = size() - 1; i >= 0; i--) {
       Frame entry = entries.get(i);
@@ -74,6 +69,7 @@ public record Journal(
         entries.with(size(), command),
         notifications,
         weight + weight(command),
+        commands + 1,
         openCalls + (command.type() == MessageType.CALL ? 1 : 0),
         openAttaches + (command.type() == MessageType.ATTACH_INVOCATION ? 1 : 0));
   }
@@ -86,6 +82,7 @@ public record Journal(
         entries.with(size(), notification),
         notifications.with(id, size()),
         weight + weight(notification),
+        commands,
         openCalls - (endsCall ? 1 : 0),
         openAttaches - (endsAttach ? 1 : 0));
   }

@@ -3,6 +3,7 @@ package io.raftlessons.cluster.services.machine;
 import com.google.common.collect.TreeMultiset;
 import io.raftlessons.cluster.log.Rules;
 import io.raftlessons.cluster.log.Rules.Rule;
+import io.raftlessons.cluster.services.CallLimit;
 import io.raftlessons.cluster.services.machine.wire.InvocationState.Status;
 import io.raftlessons.cluster.services.wire.Usage;
 import java.util.Comparator;
@@ -287,7 +288,8 @@ final class JournalRoom {
   }
 
   private RefusedCommandException neverFits(long needed, long held) {
-    return RefusedCommandException.terminal(
+    return RefusedCommandException.over(
+        CallLimit.JOURNAL_BYTES,
         413,
         String.format(
             Locale.ROOT,

@@ -1,5 +1,9 @@
 package io.raftlessons.cluster.services.machine;
 
+import io.raftlessons.cluster.services.CallLimit;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Thrown if the machine does not carry out a command of a service, and does not store it either.
  */
@@ -18,8 +22,17 @@ final class RefusedCommandException extends Exception {
   /** The code of the terminal error that ends the invocation; 0 if a later attempt may succeed. */
   private final int terminalCode;
 
+  /** The limit that ends the invocation; null if the command is refused for another reason. */
+  private final @Nullable CallLimit limit;
+
   private RefusedCommandException(int terminalCode, Lack lack, String message) {
+    this(terminalCode, lack, message, null);
+  }
+
+  private RefusedCommandException(
+      int terminalCode, Lack lack, String message, @Nullable CallLimit limit) {
     super(message);
+    this.limit = limit;
     this.lack = lack;
     this.terminalCode = terminalCode;
   }
@@ -42,6 +55,15 @@ final class RefusedCommandException extends Exception {
   /** Returns an exception that ends the invocation with an error. */
   static RefusedCommandException terminal(int code, String message) {
     return new RefusedCommandException(code, Lack.NOTHING, message);
+  }
+
+  /** Returns an exception that ends the invocation with an error because of a limit. */
+  static RefusedCommandException over(CallLimit limit, int code, String message) {
+    return new RefusedCommandException(code, Lack.NOTHING, message, limit);
+  }
+
+  Optional<CallLimit> limit() {
+    return Optional.ofNullable(limit);
   }
 
   Lack lack() {

@@ -96,9 +96,9 @@ public final class ServiceMachine {
     deployments = new Deployments(state.directory());
     objects = new VirtualObjects(limits, state.objects());
     invocations = new Invocations(limits, deployments, objects, events::add, rules, state);
-    CallLimits callLimits = new CallLimits(limits, invocations);
-    Commands commands = new Commands(callLimits, objects, invocations);
-    attempts = new Attempts(callLimits, deployments, objects, invocations, commands);
+    LimitChecks checks = new LimitChecks(limits, invocations, events::add);
+    Commands commands = new Commands(checks, objects, invocations);
+    attempts = new Attempts(checks, deployments, objects, invocations, commands);
     registry = new DeploymentRegistry(limits, placement, deployments, invocations);
     controls = new ControlCommands(limits, deployments, objects, invocations);
   }

@@ -2,6 +2,7 @@ package io.raftlessons.cluster.services.monitor;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
+import io.raftlessons.cluster.services.CallLimit;
 import io.raftlessons.cluster.services.ServiceEvent;
 import io.raftlessons.cluster.services.machine.Invocation;
 import io.raftlessons.cluster.services.machine.ServiceMachine;
@@ -10,22 +11,25 @@ import io.raftlessons.cluster.services.protocol.wire.OutputCommand;
 import io.raftlessons.runtime.EventLoop;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Watches the calls of registered services for metrics, {@code GET /health} and the node's log. It
  * only reads the state machines.
  *
  * <p>Only the node that has started an attempt counts and logs its failure. So a node that replays
- * the partition's log reports nothing again. Every node reports all calls that are paused or keep
- * failing, because every node has all partitions.
+ * the partition's log reports nothing again. Every node reports all calls that are paused, keep
+ * failing or were ended by a limit, because every node has all partitions.
  *
  * <p>The loop of the state machines owns this object's state. Any thread may call {@link #start}
  * and {@link #report}.
@@ -59,7 +63,11 @@ public final class CallMonitor {
 
   /** A call for which this node has started an attempt. */
   private static final class Watched {
+    final HandlerName name;
     final Tally tally;
+
+    /** The limits of which the log has warned for this call. */
+    final Set<CallLimit> nearLimits = EnumSet.noneOf(CallLimit.class);
 
     /** The call's failures in a row at the last check. */
     int failures;
@@ -71,6 +79,7 @@ public final class CallMonitor {
     boolean hasFailed;
 
     Watched(Tally tally, InvocationState state) {
+      name = new HandlerName(state.getService(), state.getHandler());
       this.tally = tally;
       failures = state.getFailures();
       lastProgress = state.getLastProgress();
@@ -90,6 +99,9 @@ public final class CallMonitor {
   private final Supplier<OptionalLong> logTime;
   private final FailureLog firstFailures;
   private final FailureLog pauses;
+  private final FailureLog nearLimits;
+  private final FailureLog overLimits;
+  private final RecentLimits recentLimits = new RecentLimits();
   private final JournalWatch journals;
   private final Map<HandlerName, Tally> tallies = new TreeMap<>();
 
@@ -110,8 +122,11 @@ public final class CallMonitor {
     this.leads = leads;
     this.logTime = logTime;
     partitions = machines.stream().map(machine -> new Partition(machine, new TreeMap<>())).toList();
-    firstFailures = new FailureLog(loop, "have failed for the first time");
-    pauses = new FailureLog(loop, "were paused");
+    firstFailures = new FailureLog(loop, "have failed for the first time", "cluster invocations");
+    pauses = new FailureLog(loop, "were paused", "cluster invocations");
+    nearLimits = new FailureLog(loop, "have passed 80 % of a limit", "cluster invocations");
+    overLimits =
+        new FailureLog(loop, "were ended by a limit", "cluster invocations --status ended");
     journals = new JournalWatch(machines);
   }
 
@@ -141,7 +156,7 @@ public final class CallMonitor {
         false);
   }
 
-  /** Counts the calls of this node that have ended among the events of a partition. */
+  /** Counts the calls of this node that have ended in a partition, and reports calls at a limit. */
   public void accept(int partition, List<ServiceEvent> events) {
     for (ServiceEvent event : events) {
       if (event instanceof ServiceEvent.Ended ended) {
@@ -154,7 +169,33 @@ public final class CallMonitor {
         } else {
           call.tally.succeeded++;
         }
+      } else if (event instanceof ServiceEvent.NearLimit near) {
+        warn(partitions.get(partition).watched().get(near.id()), near);
+      } else if (event instanceof ServiceEvent.OverLimit over) {
+        Tally tally = tally(new HandlerName(over.service(), over.handler()));
+        recentLimits.add(over.limit(), tally.name, over.logTimeMillis());
+        warn(partitions.get(partition).watched().get(over.id()), over);
       }
+    }
+  }
+
+  private void warn(@Nullable Watched call, ServiceEvent.NearLimit near) {
+    CallLimit limit = near.limit();
+    if (call != null && call.nearLimits.add(limit)) {
+      String what =
+          "has passed 80 %% of the limit for %s: %s. At the limit, a call ends and cannot clean up. %s"
+              .formatted(limit.subject(), near.usage(), limit.remedy());
+      nearLimits.add(call.tally.name, near.id(), call.name, what);
+    }
+  }
+
+  private void warn(@Nullable Watched call, ServiceEvent.OverLimit over) {
+    CallLimit limit = over.limit();
+    if (call != null) {
+      String what =
+          "was ended by the limit for %s, and could not clean up. %s. Error: %s"
+              .formatted(limit.subject(), limit.remedy(), FailureLog.oneLine(over.error()));
+      overLimits.add(call.tally.name, over.id(), call.name, what);
     }
   }
 
@@ -222,11 +263,19 @@ public final class CallMonitor {
     stuck.paused.forEach((name, calls) -> tally(name).paused += calls);
     stuck.pausedByOperator.forEach((name, calls) -> tally(name).pausedByOperator += calls);
     JournalReport room = journals.scan();
+    List<String> problems = new ArrayList<>();
+    journals.problem().ifPresent(problems::add);
+    problems.addAll(stuck.problems());
+    List<String> notes = new ArrayList<>(stuck.notes());
+    if (now.isPresent()) {
+      problems.addAll(recentLimits.problems(now.getAsLong()));
+      notes.addAll(recentLimits.notes(now.getAsLong()));
+    }
     report =
         new CallReport(
             tallies.values().stream().map(Tally::counts).toList(),
-            Stream.concat(journals.problem().stream(), stuck.problems().stream()).toList(),
-            stuck.notes(),
+            List.copyOf(problems),
+            List.copyOf(notes),
             room);
   }
 

@@ -6,9 +6,9 @@ import java.util.List;
  * What a node knows about the calls of registered services. Immutable.
  *
  * @param handlers a limited number of handlers. A handler of one report is in all later reports
- * @param problems one text each about full journals, paused calls and failing calls, if there are
- *     any
- * @param notes one sentence about the calls that an operator has paused, if there are any
+ * @param problems the texts about full journals, paused calls, failing calls, and calls that a
+ *     limit has just ended
+ * @param notes the texts about calls that an operator has paused, or that a limit ended earlier
  */
 public record CallReport(
     List<Counts> handlers, List<String> problems, List<String> notes, JournalReport journals) {

@@ -24,36 +24,44 @@ final class FailureLog {
 
   private final EventLoop loop;
   private final String event;
+  private final String command;
 
   /** Number of events of each handler in the minute that began with the first of them. */
   private final Map<HandlerName, Integer> events = new TreeMap<>();
 
   /**
    * @param event completes the sentence "7 more calls ..."
+   * @param command the command that lists such calls
    */
-  FailureLog(EventLoop loop, String event) {
+  FailureLog(EventLoop loop, String event, String command) {
     this.loop = loop;
     this.event = event;
+    this.command = command;
   }
 
   /**
-   * Logs a line about a call, unless its handler has had too many lines in this minute.
+   * Logs a line about a call and its last error, unless its handler has had too many lines in this
+   * minute.
    *
    * @param handler the name under which the lines are counted
    * @param what completes the sentence "call ID of SERVICE/HANDLER ..."
    */
   void add(HandlerName handler, Invocation call, String what) {
+    add(
+        handler,
+        call.id(),
+        HandlerName.of(call),
+        what + ". Error: " + oneLine(call.state().getLastError()));
+  }
+
+  /** Does the same for the call with this id and this name, without its last error. */
+  void add(HandlerName handler, String id, HandlerName name, String what) {
     int count = events.merge(handler, 1, Integer::sum);
     if (count == 1) {
       loop.schedule(MINUTE_NANOS, () -> endMinute(handler));
     }
     if (count <= LINES_PER_MINUTE) {
-      LOG.warn(
-          "call {} of {} {}. Error: {}",
-          call.id(),
-          oneLine(HandlerName.of(call).toString()),
-          what,
-          oneLine(call.state().getLastError()));
+      LOG.warn("call {} of {} {}", id, oneLine(name.toString()), what);
     }
   }
 
@@ -62,10 +70,11 @@ final class FailureLog {
     events.remove(handler);
     if (omitted > 0) {
       LOG.warn(
-          "{} more calls of {} {} in the last minute; 'cluster invocations' lists the calls",
+          "{} more calls of {} {} in the last minute; '{}' lists the calls",
           omitted,
           oneLine(handler.toString()),
-          event);
+          event,
+          command);
     }
   }
 

@@ -81,7 +81,7 @@ final class StuckCalls {
                 .formatted(names(pausedByOperator.keySet())));
   }
 
-  private static String names(Set<HandlerName> handlers) {
+  static String names(Set<HandlerName> handlers) {
     return handlers.stream()
             .limit(MAX_NAMED)
             .map(name -> FailureLog.oneLine(name.toString()))

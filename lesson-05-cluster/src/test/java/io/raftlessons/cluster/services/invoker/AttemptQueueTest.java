@@ -86,7 +86,7 @@ class AttemptQueueTest {
                 Deployment.getDefaultInstance(),
                 Handler.getDefaultInstance(),
                 path,
-                ByteString.EMPTY,
+                () -> ByteString.EMPTY,
                 1,
                 0));
     ticket.requestStart(slots, InvokerFixture.MEMORY_BYTES / 4, () -> {});

@@ -151,19 +151,36 @@ class AttemptTest {
   }
 
   @Test
-  void silentServiceIsShownWithAHintAtTheNodeVersion() {
-    try (CapturedLog log = new CapturedLog(Attempt.class).muted().atLevel(Level.WARN)) {
+  void deploymentThatAnswersNoCallGetsOneWarningAfterAMinute() {
+    try (CapturedLog log = warnings()) {
       ScriptedStream stream = test.callAndAccept();
-      test.pass(Duration.ofSeconds(9));
-      assertThat(log.messages()).isEmpty();
-      test.pass(Duration.ofSeconds(2));
-      assertThat(test.status(stream.id).getLastError()).contains("has not answered");
+      test.callAndAccept();
+      test.pass(Duration.ofSeconds(12));
+      assertThat(test.status(stream.id).getLastError()).contains("has not answered", "Node 22");
       assertThat(test.status(stream.id).getFailures()).isZero();
+      assertThat(log.messages()).isEmpty();
+
+      test.pass(Duration.ofSeconds(50));
       assertThat(log.messages())
           .singleElement()
           .asString()
-          .contains("has not answered /invoke/Greeter/greet for 10 s", "Node 22");
+          .contains("has not answered /invoke/Greeter/greet for 60 s", "Node 22");
     }
+  }
+
+  @Test
+  void slowHandlerOfADeploymentThatHasAnsweredGetsNoWarning() {
+    try (CapturedLog log = warnings()) {
+      test.callAndAccept().says(run(1));
+      ScriptedStream slow = test.callAndAccept();
+      test.pass(Duration.ofSeconds(62));
+      assertThat(test.status(slow.id).getLastError()).endsWith("may still be working");
+      assertThat(log.messages()).isEmpty();
+    }
+  }
+
+  private static CapturedLog warnings() {
+    return new CapturedLog(Attempt.class.getPackageName()).muted().atLevel(Level.WARN);
   }
 
   @Test

@@ -273,6 +273,15 @@ class InvokerTest {
   }
 
   @Test
+  void sleepOfThreeCenturiesAppendsNoCommandWhileItLasts() {
+    test.callAndAccept().says(sleep(1, test.millis() + Duration.ofDays(300 * 365).toMillis()));
+    test.settle();
+
+    test.loop.advance(Duration.ofSeconds(5).toNanos());
+    assertThat(test.proposals).isEmpty();
+  }
+
+  @Test
   void closedInvokerCutsItsStreamsAndOpensNoOthers() {
     ScriptedStream stream = test.callAndAccept();
     test.close();

@@ -32,7 +32,7 @@ class StreamSharesTest {
             Deployment.newBuilder().setId(deployment).build(),
             Handler.getDefaultInstance(),
             "/greet",
-            ByteString.EMPTY,
+            () -> ByteString.EMPTY,
             1,
             0);
     List<Ticket> tickets =

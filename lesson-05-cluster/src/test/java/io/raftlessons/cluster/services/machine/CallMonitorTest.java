@@ -20,6 +20,7 @@ import io.raftlessons.runtime.CapturedLog;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -130,6 +131,92 @@ class CallMonitorTest {
     replica.control(id, Action.RESUME, "");
     replica.control(id, Action.PAUSE, "");
     assertThat(problems()).isEmpty();
+  }
+
+  @Test
+  void longJournalLogsOneWarningAtFourFifthsAndOneAtItsEnd() {
+    String id = attempt(replica.call("Greeter/greet"));
+    addSteps(id, 7_999);
+    assertThat(lines()).isEmpty();
+    addSteps(id, 2_000);
+    assertThat(lines())
+        .singleElement()
+        .asString()
+        .contains(id, "Greeter/greet", "80 %", "8001 of 10000 entries", "a new call");
+    assertThat(problems()).isEmpty();
+
+    addSteps(id, 1);
+    assertThat(lines())
+        .hasSize(2)
+        .last()
+        .asString()
+        .contains(id, "Greeter/greet was ended by the limit", "10000 entries", "a new call");
+  }
+
+  private void addSteps(String id, int steps) {
+    IntStream.range(0, steps).forEach(step -> replica.tell(id, ServiceMessages.run(step)));
+  }
+
+  private void store(String key, int bytes) {
+    String id = attempt(replica.call("Counter/" + key + "/add"));
+    replica.tell(
+        id,
+        ServiceMessages.setState("s", "x".repeat(bytes)),
+        ServiceMessages.output(""),
+        ServiceMessages.END);
+  }
+
+  @Test
+  void objectLogsAWarningOnlyWhenItPassesFourFifths() {
+    store("a", 830_000);
+    store("a", 840_000);
+    store("a", 850_000);
+    assertThat(lines())
+        .singleElement()
+        .asString()
+        .contains("Counter/add", "840033 of 1048576 bytes", "several objects");
+  }
+
+  @Test
+  void callsThatALimitEndsGetFiveLinesAMinuteAndACount() {
+    IntStream.range(0, 8).forEach(key -> store("k" + key, 1 << 20));
+    pass(60);
+    assertThat(lines())
+        .hasSize(6)
+        .last()
+        .asString()
+        .startsWith("3 more calls of Counter/add were ended by a limit");
+  }
+
+  @Test
+  void followerShowsACallThatALimitHasEndedAsAProblemAndThenAsANote() {
+    leads = false;
+    replica.tell(
+        replica.callAndStart("Counter/secret/add"),
+        ServiceMessages.setState("s", "x".repeat(1 << 20)));
+    assertThat(problems())
+        .singleElement()
+        .asString()
+        .contains("the state of one object", "Counter/add")
+        .doesNotContain("secret");
+    assertThat(monitor.report().notes()).isEmpty();
+    assertThat(lines()).isEmpty();
+
+    replica.time += Duration.ofMinutes(10).toMillis();
+    assertThat(problems()).isEmpty();
+    assertThat(monitor.report().notes()).singleElement().asString().contains("Counter/add");
+    replica.time += Duration.ofDays(1).toMillis();
+    pass(1);
+    assertThat(monitor.report().notes()).isEmpty();
+  }
+
+  @Test
+  void longKeyIsReportedAsALimitButAMissingKeyIsNot() {
+    replica.tell(attempt(replica.call("Greeter/relay")), ServiceMessages.call(2, "Counter/add"));
+    assertThat(problems()).isEmpty();
+    String target = "Counter/" + "k".repeat(1_025) + "/add";
+    replica.tell(attempt(replica.call("Greeter/relay")), ServiceMessages.call(2, target));
+    assertThat(lines()).singleElement().asString().contains("length of a key", "1025", "1024");
   }
 
   @Test

@@ -77,7 +77,7 @@ class JournalRoomTest {
   private void runUntilAllEnd(int steps, BiFunction<Invocation, Integer, Frame> step) {
     for (int round = 0; round < 3_000 && !cluster.running().isEmpty(); round++) {
       for (Invocation call : cluster.running()) {
-        int taken = call.journal().countCommands() - 1;
+        int taken = call.journal().commands() - 1;
         boolean isRelay = call.state().getHandler().equals("relay");
         if (!call.canRun(cluster.time) || waitsForCallee(call)) {
           continue;
@@ -276,7 +276,7 @@ class JournalRoomTest {
         if (!call.canRun(cluster.time) || !call.state().getHandler().equals("relay")) {
           continue;
         }
-        int taken = call.journal().countCommands() - 1;
+        int taken = call.journal().commands() - 1;
         boolean isLeaf = depthOf(call) == depth;
         if (isLeaf && taken == 0) {
           takeStep(call, run(1));

@@ -4,10 +4,13 @@ import static io.raftlessons.cluster.services.machine.ServiceMessages.run;
 import static io.raftlessons.cluster.services.machine.ServiceMessages.setState;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import io.raftlessons.cluster.log.RuleLevel;
+import io.raftlessons.cluster.services.AttemptStart;
 import io.raftlessons.cluster.services.protocol.Frame;
 import io.raftlessons.cluster.services.wire.ServiceReply.Status;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -63,6 +66,19 @@ class RaisedLimitsTest {
     Replica.restore(replica.machine, replica.snapshot());
     use(RuleLevel.V0_9);
     assertThat(growTo(chat, 3 << 20)).isEqualTo(Status.OK);
+  }
+
+  @Test
+  void startsThatWaitForTheInvokerShareTheStateOfTheirObject() {
+    use(RuleLevel.V0_17);
+    growTo(replica.callAndStart("Counter/a/add"), 4 << 20);
+    String reader = replica.call("Counter/a/get");
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+
+    long before = threads.getCurrentThreadAllocatedBytes();
+    AttemptStart start = replica.start(reader);
+    assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(1 << 20);
+    assertThat(start.frames().size()).isGreaterThan(4 << 20);
   }
 
   private void use(RuleLevel level) {
