@@ -114,6 +114,9 @@ public final class Rules {
 
     /** The error of a call with a full journal or object names both the size and the limit. */
     ERROR_NAMES_SIZE_AND_LIMIT(RuleLevel.V0_17),
+
+    /** The end of a handler's sleep or delay is unsigned, so a huge time is not in the past. */
+    UNSIGNED_TIMES(RuleLevel.V0_17),
     ;
 
     private final RuleLevel first;

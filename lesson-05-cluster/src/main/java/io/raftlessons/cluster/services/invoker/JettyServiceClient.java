@@ -367,7 +367,7 @@ public final class JettyServiceClient implements ServiceClient, AutoCloseable {
       List<ByteBuffer> parts =
           bytes.size() < UNCOPIED_BYTES
               ? List.of(bytes.asReadOnlyByteBuffer())
-              : bytes.asReadOnlyByteBufferList();
+              : ReplayBuffers.of(bytes);
       int last = parts.size() - 1;
       parts.subList(0, last).forEach(part -> body.write(part, Callback.NOOP));
       body.write(parts.get(last), Callback.from(InvocationType.NON_BLOCKING, sent));

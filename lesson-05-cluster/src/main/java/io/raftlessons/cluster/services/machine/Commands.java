@@ -198,12 +198,18 @@ final class Commands {
   private void sleep(Invocation invocation, Frame command) throws InvalidProtocolBufferException {
     SleepCommand sleep = SleepCommand.parseFrom(command.content());
     Invocation sleeping = invocations.append(invocation, command);
-    if (sleep.getWakeUpTime() > invocations.quorumTime()) {
+    if (timeOf(sleep.getWakeUpTime()) > invocations.quorumTime()) {
       invocations.waits().add(sleeping, command);
     } else {
       invocations.complete(
           invocation.id(), MessageType.SLEEP, sleep.getResultCompletionId(), Notifications.VOID);
     }
+  }
+
+  private long timeOf(long sentMillis) {
+    return invocations.rules().has(Rule.UNSIGNED_TIMES)
+        ? Timers.ofUnsigned(sentMillis)
+        : sentMillis;
   }
 
   private void call(Invocation caller, Frame command)
@@ -233,7 +239,8 @@ final class Commands {
     sendCall(
         caller,
         command,
-        invoke(caller.id(), caller.journal().size(), call).setNotBefore(send.getInvokeTime()),
+        invoke(caller.id(), caller.journal().size(), call)
+            .setNotBefore(timeOf(send.getInvokeTime())),
         send.getInvocationIdNotificationIdx(),
         Message.newBuilder());
   }

@@ -35,6 +35,14 @@ final class Timers {
   private final TreeSet<Timer> wakeUps = new TreeSet<>(ORDER);
   private final TreeSet<Timer> deadlines = new TreeSet<>(ORDER);
 
+  /**
+   * Returns a time of the service protocol, which is unsigned, as a quorum time. A handler that
+   * sleeps for Long.MAX_VALUE milliseconds sends a time beyond the range of a long.
+   */
+  static long ofUnsigned(long millis) {
+    return millis < 0 ? Long.MAX_VALUE / 2 : millis;
+  }
+
   void add(Timer sleep) {
     wakeUps.add(sleep);
   }

@@ -125,7 +125,8 @@ public record Wait(Kind kind, String name, String publicName, long untilMillis) 
         case MessageType.SLEEP -> {
           SleepCommand sleep = SleepCommand.parseFrom(entry.content());
           yield new Command(
-              sleep.getResultCompletionId(), new Wait(Kind.SLEEP, sleep.getWakeUpTime()));
+              sleep.getResultCompletionId(),
+              new Wait(Kind.SLEEP, Timers.ofUnsigned(sleep.getWakeUpTime())));
         }
         case MessageType.GET_PROMISE -> {
           GetPromiseCommand get = GetPromiseCommand.parseFrom(entry.content());

@@ -173,7 +173,7 @@ final class Waits {
 
   private void change(Invocation invocation, SleepCommand sleep, boolean add) {
     long id = Integer.toUnsignedLong(sleep.getResultCompletionId());
-    Timers.Timer timer = Timers.Timer.of(invocation, sleep.getWakeUpTime(), id);
+    Timers.Timer timer = Timers.Timer.of(invocation, Timers.ofUnsigned(sleep.getWakeUpTime()), id);
     if (add) {
       timers.add(timer);
     } else {

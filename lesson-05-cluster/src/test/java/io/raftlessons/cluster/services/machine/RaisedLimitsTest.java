@@ -13,6 +13,8 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the default limits of one call and one object before and after the upgrade to 0.17. */
 class RaisedLimitsTest {
@@ -79,6 +81,24 @@ class RaisedLimitsTest {
     AttemptStart start = replica.start(reader);
     assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(1 << 20);
     assertThat(start.frames().size()).isGreaterThan(4 << 20);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"V0_9, 5, running", "V0_17, 4, scheduled"})
+  void timeBeyondTheRangeOfALongIsInTheFutureFromVersion017(
+      RuleLevel level, int entries, String activityOfCallee) throws IOException {
+    use(level);
+    long never = replica.time + Long.MAX_VALUE;
+    String id = replica.callAndStart("Greeter/later");
+    replica.tell(
+        id, ServiceMessages.sleep(1, never), ServiceMessages.send(2, "Greeter/greet", never));
+    Replica.restore(replica.machine, replica.snapshot());
+    replica.passTo(replica.time + 1_000);
+
+    assertThat(replica.journalSize(id)).isEqualTo(entries);
+    assertThat(replica.machine.invocations(2))
+        .extracting(Invocation::activity)
+        .containsExactlyInAnyOrder("running", activityOfCallee);
   }
 
   private void use(RuleLevel level) {
