@@ -89,6 +89,9 @@ final class ManualCluster {
   /** The servers whose I/O loop does not run, so that their syncs do not end. */
   final TreeSet<String> hungDisks = new TreeSet<>();
 
+  /** The servers whose apply loop does not run, so that their state machines fall behind. */
+  final TreeSet<String> slowMachines = new TreeSet<>();
+
   /** Returns whether a message is lost. */
   Predicate<Envelope> lost = message -> false;
 
@@ -230,6 +233,8 @@ final class ManualCluster {
             host.advance(1);
             if (hungDisks.contains(id)) {
               List.of("apply", "raft", "callbacks").forEach(loop -> host.loop(loop).run());
+            } else if (slowMachines.contains(id)) {
+              List.of("io", "raft", "callbacks").forEach(loop -> host.loop(loop).run());
             } else {
               host.settle();
             }

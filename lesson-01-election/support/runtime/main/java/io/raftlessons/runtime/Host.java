@@ -37,8 +37,8 @@ public interface Host {
   Executor callbacks();
 
   /**
-   * Returns the executor for the calls of observers. Such a call is a callback that may overtake
-   * slow ones. A host that wraps another host should return the executor of that host.
+   * Returns the executor for the calls of observers. By default, these calls keep their place among
+   * the {@link #callbacks}. A host that wraps another host should return the executor of that host.
    */
   default Executor observerCallbacks() {
     return callbacks();

@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
  * NetworkTransport}, so its tasks must not block. Callbacks run one at a time, in the order in
  * which they were posted. If one of them sleeps, waits for a lock or a future, or runs for a
  * second, the following ones run on another thread. A shorter wait for a socket delays the
- * following callbacks, but observers overtake them after 50 ms. All threads are daemons. A host in
- * the {@linkplain #direct direct mode} uses fewer threads.
+ * following callbacks, including the calls of observers. All threads are daemons. A host in the
+ * {@linkplain #direct direct mode} uses fewer threads.
  *
  * <p>{@link #close} ends the loops and the callbacks, which this host created. The caller owns the
  * transport and the disk, and closes the transport before or after the host.
@@ -32,9 +32,6 @@ public final class RealHost implements Host, AutoCloseable {
 
   /** How long a close waits for the callbacks. A callback that takes longer is not interrupted. */
   private static final long CLOSE_WAIT_SECONDS = 2;
-
-  /** How long the call of an observer waits behind other callbacks. */
-  private static final int OBSERVER_PATIENCE_MILLIS = 50;
 
   private final String name;
   private final Transport transport;
@@ -47,11 +44,6 @@ public final class RealHost implements Host, AutoCloseable {
 
   /** The callback threads, or in the direct mode the raft loop. */
   private final Executor callbacks;
-
-  /** Runs the calls of observers that overtake slow callbacks. */
-  private final CallbackThreads observerThreads;
-
-  private final Executor observerCallbacks;
 
   private final Map<String, EventLoop> loops = new TreeMap<>();
 
@@ -86,17 +78,13 @@ public final class RealHost implements Host, AutoCloseable {
     this.disk = disk;
     random = new SplittableRandom(seed);
     callbackThreads = new CallbackThreads(name + "-callbacks");
-    observerThreads = new CallbackThreads(name + "-observers", OBSERVER_PATIENCE_MILLIS);
     if (direct) {
       EventLoop raft = new WatchedLoop(startOnTransport("raft"), startThread("watch"));
       loops.put("raft", raft);
       loops.put("apply", new DirectApplyLoop(raft, startThread("apply")));
       callbacks = new DirectCallbacks(raft, callbackThreads);
-      observerCallbacks = callbacks;
     } else {
       callbacks = callbackThreads;
-      observerCallbacks =
-          new ObserverCallbacks(callbacks, observerThreads, OBSERVER_PATIENCE_MILLIS);
     }
   }
 
@@ -258,11 +246,6 @@ public final class RealHost implements Host, AutoCloseable {
   }
 
   @Override
-  public Executor observerCallbacks() {
-    return observerCallbacks;
-  }
-
-  @Override
   public void limitCallbacks(long nanos) {
     if (callbacks instanceof DirectCallbacks direct) {
       direct.limit(nanos);
@@ -272,8 +255,8 @@ public final class RealHost implements Host, AutoCloseable {
   @Override
   public void serverFailed(String id, Throwable cause) {
     LOG.error(
-        "server {} has stopped by itself: {}. Fix the cause, shut the server down, and start it"
-            + " again",
+        "server {} has stopped by itself: {}. Shut the server down and keep its data. Fix the"
+            + " cause before you start it again",
         id,
         cause.toString(),
         cause);
@@ -293,9 +276,7 @@ public final class RealHost implements Host, AutoCloseable {
     }
     all.forEach(Runnable::run);
     try {
-      // Observers can still overtake a callback that does not end. Idle threads end by themselves.
-      if (!callbackThreads.close(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS)
-          || !observerThreads.close(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS)) {
+      if (!callbackThreads.close(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS)) {
         LOG.warn("host {}: a callback is still running", name);
       }
     } catch (InterruptedException e) {
