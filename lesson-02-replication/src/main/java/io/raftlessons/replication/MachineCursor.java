@@ -10,6 +10,7 @@ import java.io.InputStream;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A state machine with the place in the log at which it resumes. Only a {@link DurableStateMachine}
@@ -20,11 +21,17 @@ import java.util.stream.LongStream;
  * It goes through the committed entries as always, and skips those that the machine has.
  */
 public final class MachineCursor {
+  /** The beginning of each refusal that concerns the machine's state, and not the directory. */
+  private static final String STORED_UP_TO = "the state machine has stored its state up to index ";
+
   private final StateMachine machine;
   private final long directoryId;
 
   /** The checkpoint at the start or of the last restore. Only the apply loop changes it. */
   private volatile Checkpoint resumed;
+
+  /** Why the machine's state contradicts the group's log; null if no contradiction is known. */
+  private volatile @Nullable String divergence;
 
   /** Creates the cursor of a machine that is not durable. */
   MachineCursor(StateMachine machine) {
@@ -41,7 +48,8 @@ public final class MachineCursor {
    * Reads the checkpoint of a durable machine, and gives a new data directory its id. This method
    * may block. Call it before anything else changes the stores or the machine.
    *
-   * @throws IOException also if the machine has stored its state with another directory
+   * @throws IOException also if the machine has stored its state with another directory, or if the
+   *     server has stopped earlier in order to keep this state
    */
   public static MachineCursor open(StateMachine machine, StableStore stable, RandomGenerator random)
       throws IOException {
@@ -59,13 +67,20 @@ public final class MachineCursor {
     HardState state = stable.load();
     if (stored.index() > 0 && stored.directoryId() != state.getStorage()) {
       throw new IOException(
-          "the state machine has stored its state up to index "
+          STORED_UP_TO
               + stored.index()
               + " with another data directory: the directory was emptied or replaced, or the state"
               + " belongs to another server or group. Start the server with the directory and the"
               + " state that belong together. If that directory is lost and the group has a leader,"
               + " remove this server, and add it with a new directory and an empty state. Keep the"
               + " old directory and the old state until a read at the leader shows all your data");
+    }
+    if (state.getRefused().startsWith(refusalOf(stored))) {
+      throw new IOException(state.getRefused());
+    }
+    if (state.getRefused().startsWith(STORED_UP_TO)) { // the refused state was replaced
+      state = state.toBuilder().clearRefused().build();
+      stable.save(state);
     }
     while (state.getStorage() == 0) {
       state = state.toBuilder().setStorage(random.nextLong()).build();
@@ -149,16 +164,34 @@ public final class MachineCursor {
   }
 
   private IllegalStateException diverged(String evidence) {
-    return new IllegalStateException(
-        "the state machine has stored its state up to index "
-            + resumed.index()
-            + " of term "
-            + resumed.term()
-            + ", but "
+    divergence =
+        refusalOf(resumed)
             + evidence
             + ". The group has lost entries of that state, through recoverCluster or an old copy of"
             + " a data directory. Keep the state, which may be their only copy. To continue without"
-            + " these entries, start the server with its directory and an empty state");
+            + " these entries, start the server with its directory and an empty state";
+    return new IllegalStateException(divergence);
+  }
+
+  /** Returns how the refusal of a state begins. Directories store this text, so keep its words. */
+  private static String refusalOf(Checkpoint state) {
+    return STORED_UP_TO + state.index() + " of term " + state.term() + ", but ";
+  }
+
+  /** Returns whether the machine has turned out to contain entries that the group has lost. */
+  boolean hasDiverged() {
+    return divergence != null;
+  }
+
+  /**
+   * Makes {@link #open} refuse a state that {@link #hasDiverged}. Otherwise a snapshot of the group
+   * could replace that state after a restart. Call this method on the I/O loop of a stopped server.
+   */
+  void storeRefusal(StableStore stable) throws IOException {
+    HardState state = stable.load();
+    if (state.getRefused().isEmpty()) { // a refusal of the directory must outlast the state
+      stable.save(state.toBuilder().setRefused(divergence).build());
+    }
   }
 
   /** Applies the commands among the entries that end with {@code last}. */

@@ -429,6 +429,9 @@ public abstract class AbstractMembership implements Membership, PeerListener {
             && (sender == null || isFromItsDisk(step, message, sender));
     if (admitted) {
       losses.check(step, message);
+      if (losses.isStopping()) {
+        return false;
+      }
       groups.accepted(step, message);
     }
     return admitted;

@@ -18,7 +18,11 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The former group may have committed these entries, so this server warns before it drops them.
  * If it knows that they are committed, it stops, because its state machine cannot undo them. It
- * also stops if its recovery lists servers that have lost their data and founded another group.
+ * also stops if its recovery lists servers that have lost their data and founded another group. A
+ * leader on an old copy of its directory can lack committed entries too, without any recovery.
+ *
+ * <p>Each stop marks the disk. A restart forgets the commit index, and the next leader may send a
+ * snapshot that shows no conflict. Without the mark, this server would then drop its entries.
  */
 final class RecoveryLossCheck {
   private static final Logger LOG = LoggerFactory.getLogger(RecoveryLossCheck.class);
@@ -38,6 +42,9 @@ final class RecoveryLossCheck {
   /** The term of the last warning about a snapshot, which has many chunks; 0 if there was none. */
   private long warnedTerm;
 
+  /** Whether this server has marked its disk, and stops as soon as the mark is stored. */
+  private boolean stopping;
+
   RecoveryLossCheck(
       long recoveredIndex, RaftLog log, ConfigurationHistory history, Replication replication) {
     this.recoveredIndex = recoveredIndex;
@@ -47,13 +54,13 @@ final class RecoveryLossCheck {
   }
 
   /**
-   * Compares an admitted message with the log, before this server handles the message.
-   *
-   * @throws IllegalStateException if this server must stop to keep its data
+   * Compares an admitted message with the log, before this server handles the message. The caller
+   * must drop the message if this server {@link #isStopping} afterwards.
    */
   void check(Step step, Envelope message) {
     if (isFromLeaderWithNewDisk(message) && leadsAnotherGroup(message)) {
-      throw new IllegalStateException(
+      stop(
+          step,
           "the recovery of "
               + step.self()
               + " lists "
@@ -62,13 +69,25 @@ final class RecoveryLossCheck {
               + " their data. "
               + RefusalAdvice.TWO_SIDES);
     }
-    if (message.getTerm() < step.currentTerm() || Bootstrap.recoveries(message.getTerm()) == 0) {
+    if (message.getTerm() < step.currentTerm() || stopping) {
       return;
     }
     if (message.hasAppendEntries()) {
       checkEntries(step, message);
     } else if (message.hasInstallSnapshot()) {
       checkSnapshot(step, message);
+    }
+  }
+
+  /** Returns whether this server stops in order to keep its data. */
+  boolean isStopping() {
+    return stopping;
+  }
+
+  private void stop(Step step, String why) {
+    if (!stopping) {
+      stopping = true;
+      step.refuseDisk(why);
     }
   }
 
@@ -102,15 +121,27 @@ final class RecoveryLossCheck {
 
   private void checkEntries(Step step, Envelope message) {
     AppendEntries request = message.getAppendEntries();
-    requireCommittedKept(message, request.getPrevLogIndex(), request.getPrevLogTerm());
+    requireCommittedKept(step, message, request.getPrevLogIndex(), request.getPrevLogTerm());
     if (lacks(request.getPrevLogIndex(), request.getPrevLogTerm())) {
       return; // This server rejects the request, and drops nothing.
     }
     for (Entry entry : request.getEntriesList()) {
       long index = entry.getIndex();
-      requireCommittedKept(message, index, entry.getTerm());
+      requireCommittedKept(step, message, index, entry.getTerm());
+      if (stopping) {
+        return;
+      }
       if (lacks(index, entry.getTerm())) {
-        if (index <= log.lastIndex() && isBeforeRecovery(index, message.getTerm())) {
+        if (index <= replication.commitIndex()) {
+          stop(
+              step,
+              "entry "
+                  + index
+                  + " is committed and the leader has another one. The directory of "
+                  + message.getFrom()
+                  + " may be an old copy. "
+                  + RefusalAdvice.TWO_SIDES);
+        } else if (index <= log.lastIndex() && isBeforeRecovery(index, message.getTerm())) {
           LOG.warn(
               "{} drops its entries {} to {}, because the leader {} was recovered without them."
                   + " They may contain acknowledged writes. {}",
@@ -127,7 +158,10 @@ final class RecoveryLossCheck {
 
   private void checkSnapshot(Step step, Envelope message) {
     SnapshotMeta meta = message.getInstallSnapshot().getMeta();
-    requireCommittedKept(message, meta.getIndex(), meta.getTerm());
+    requireCommittedKept(step, message, meta.getIndex(), meta.getTerm());
+    if (stopping) {
+      return;
+    }
     long lastReplaced = Math.min(meta.getIndex(), log.lastIndex());
     if (lacks(meta.getIndex(), meta.getTerm())
         && lastReplaced > Bootstrap.FIRST_INDEX
@@ -145,11 +179,12 @@ final class RecoveryLossCheck {
   }
 
   /** Stops this server if the leader's entry has taken the place of a committed one. */
-  private void requireCommittedKept(Envelope message, long index, long term) {
+  private void requireCommittedKept(Step step, Envelope message, long index, long term) {
     long commitIndex = replication.commitIndex();
     // Replication does not compare the entries that a snapshot covers, so the states would diverge.
     if (index <= commitIndex && isBeforeRecovery(commitIndex, term)) {
-      throw new IllegalStateException(
+      stop(
+          step,
           "entry "
               + commitIndex
               + " is committed, but the leader "

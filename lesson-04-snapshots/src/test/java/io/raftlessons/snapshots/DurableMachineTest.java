@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.raftlessons.core.ManualHost;
 import io.raftlessons.core.RaftConfig;
@@ -251,7 +252,42 @@ class DurableMachineTest {
     group.write(4, 9);
     group.stores.put("s1", copy);
     assertThat(restart("s1").stats().get("failure")).contains("has lost entries");
-    assertThat(restart("s1").stats().get("failure")).contains("has lost entries");
+    assertThatIOException()
+        .isThrownBy(() -> restart("s1"))
+        .withMessageContaining("has lost entries");
+  }
+
+  @Rule("UN-73")
+  @Bugs("S31-database")
+  @Test
+  void databaseForWhichServerHasStoppedIsNotReplacedBySnapshotAfterRestart() throws IOException {
+    List<String> ids = List.of("s1", "s2", "s3");
+    String ahead = followerAheadOfItsLog();
+    long lastLogged = group.stores(ahead).log.lastIndex();
+    ids.forEach(this::crash);
+    databases.keySet().retainAll(List.of(ahead));
+    for (String id : ids) {
+      Stores stores = group.stores(id);
+      // Cuts off the last two commands, so that only the follower's database has them.
+      stores.log.write(lastLogged, stores.log.read(lastLogged, 1));
+      Raft.recoverCluster(
+          stores.stable, stores.log, stores.snapshots, Configurations.ofVoters(ids));
+      group.start(id, database(id));
+    }
+    group.run(1_000);
+    assertThat(group.raft(ahead).stats().get("failure")).contains("has lost entries");
+    crash(ahead);
+    group.run(5_000);
+    group.write(4, 9);
+    group.await(group.leader().snapshot());
+
+    Throwable refusal = catchThrowable(() -> restart(ahead));
+    assertThat(database(ahead).text()).isEqualTo(commands(5));
+    assertThat(refusal).hasMessageContaining("has lost entries");
+
+    databases.remove(ahead);
+    restart(ahead);
+    assertThat(database(ahead).text()).isEqualTo(commands(9));
   }
 
   @Rule("UN-73")

@@ -3,15 +3,20 @@ package io.raftlessons.snapshots;
 import static io.raftlessons.snapshots.StartUpRun.IDS;
 import static io.raftlessons.snapshots.StartUpRun.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import ch.qos.logback.classic.Level;
 import io.raftlessons.membership.CampaignLog;
 import io.raftlessons.runtime.CapturedLog;
+import io.raftlessons.snapshots.ManualCluster.Stores;
 import io.raftlessons.snapshots.StartUpRun.Backup;
 import io.raftlessons.snapshots.StartUpRun.Way;
 import io.raftlessons.wire.Envelope;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AutoClose;
@@ -174,6 +179,9 @@ class StartUpMistakesTest {
     String all = run.text("b");
     recoverOnlyServerA();
     assertThat(run.raft("b").failure()).get().asString().contains("a was recovered without it");
+    assertThatIOException()
+        .isThrownBy(() -> run.reopen("b"))
+        .withMessageContaining("a was recovered without it");
 
     run.crashAll();
     run.start(Way.RECOVER_ALONE, "b");
@@ -204,6 +212,41 @@ class StartUpMistakesTest {
     run.write(4);
 
     assertThat(run.raft("b").failure()).get().asString().contains("leads another group");
+    assertThatIOException()
+        .isThrownBy(() -> run.reopen("b"))
+        .withMessageContaining("leads another group");
+  }
+
+  @Test
+  void serverKeepsCommittedEntriesThatMajorityOnOldCopiesLacks() throws IOException {
+    ManualCluster group = ManualCluster.running(3);
+    String intact = group.follower();
+    Map<String, Stores> copies = new TreeMap<>();
+    for (String id : group.rafts.keySet()) {
+      Stores copy = new Stores();
+      copy.stable.save(group.stores(id).stable.load());
+      copy.log.write(1, group.stores(id).log.read(1, Long.MAX_VALUE));
+      copies.put(id, copy);
+    }
+    copies.remove(intact);
+    group.write(1, 3);
+    group.run(200);
+    var entries = group.stores(intact).log.read(1, Long.MAX_VALUE);
+
+    group.cutOff.add(intact);
+    group.stores.putAll(copies);
+    for (String id : copies.keySet()) {
+      group.start(id);
+    }
+    group.run(1_000);
+    group.cutOff.clear();
+    group.run(1_000);
+
+    assertThat(group.raft(intact).failure()).get().asString().contains("leader has another one");
+    assertThatIOException()
+        .isThrownBy(() -> group.start(intact))
+        .withMessageContaining("Keep all directories");
+    assertThat(group.stores(intact).log.read(1, Long.MAX_VALUE)).isEqualTo(entries);
   }
 
   @Test

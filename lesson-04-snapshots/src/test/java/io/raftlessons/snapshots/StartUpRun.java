@@ -138,4 +138,11 @@ final class StartUpRun {
   String text(String id) {
     return machines.get(id).text();
   }
+
+  /** Opens the stores of a stopped server outside the simulation, so that a refusal is thrown. */
+  void reopen(String id) throws IOException {
+    ManualCluster alone = ManualCluster.empty();
+    alone.stores.put(id, stores.get(id));
+    alone.start(id);
+  }
 }
