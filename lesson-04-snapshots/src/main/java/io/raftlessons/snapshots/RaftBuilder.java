@@ -31,11 +31,18 @@ import org.slf4j.LoggerFactory;
  * Starts a server that keeps its data in one directory. The server owns its stores, its transport
  * and its threads, and {@link Raft#close} or {@link Raft#shutdown} ends them all. Not thread-safe.
  *
+ * <p>Each of three servers runs this code at each start, with its own id, address and directory:
+ *
  * <pre>{@code
- * Raft raft = Raft.builder(RaftConfig.defaults("s1"))
- *     .listen("127.0.0.1:7001")
- *     .bootstrap()
- *     .open(Path.of("data"), machine);
+ * Configuration founders = Configuration.newBuilder()
+ *     .addServers(Configurations.voter("s1", "127.0.0.1:7001"))
+ *     .addServers(Configurations.voter("s2", "127.0.0.1:7002"))
+ *     .addServers(Configurations.voter("s3", "127.0.0.1:7003"))
+ *     .build();
+ * Raft raft = Raft.builder(RaftConfig.builder(id).cluster(fingerprint).build())
+ *     .listen(address)
+ *     .bootstrap(founders)
+ *     .open(directory, machine);
  * }</pre>
  *
  * <p>After a disaster, {@link #recover} rescues a group that has lost its majority, and {@link
@@ -116,8 +123,13 @@ public final class RaftBuilder {
   }
 
   /**
-   * Creates a group with this server as its only voter, unless the directory already has state. Do
-   * this on one server only, and add the others with {@link Raft#addVoter}.
+   * Creates a group with this server as its only voter, unless the directory already has state. Use
+   * this method for a group of one, or for the first start of one server to which you add others
+   * with {@link Raft#addVoter}.
+   *
+   * <p><b>If the group grows, omit this call at each later start.</b> Otherwise this server can
+   * found a second group when it loses its disk, and both groups acknowledge writes. {@link
+   * #bootstrap(Configuration)} with three voters tolerates one lost disk.
    */
   public RaftBuilder bootstrap() {
     first = this::alone;
@@ -131,7 +143,12 @@ public final class RaftBuilder {
   /**
    * Creates a group with these members, unless the directory already has state. Do this on one
    * voter or on all, with the same configuration. Never do it on a server that joins a group later.
-   * {@link #open} warns if the configuration lists a server that the stored group lacks.
+   *
+   * <p>The call may stay in the start-up code, because a minority of the listed voters founds
+   * nothing on empty disks. <b>A majority with empty disks can found a second group, and so can
+   * servers with an edited list.</b> So never edit the list, and remove this call on all servers
+   * when you change the members or recover the group. {@link #open} warns if the configuration
+   * lists a server that the stored group lacks.
    */
   public RaftBuilder bootstrap(Configuration configuration) {
     first = address -> configuration;
@@ -186,7 +203,7 @@ public final class RaftBuilder {
           "the bootstrap of {} lists {}, but its directory has a group with the members {}, which a"
               + " bootstrap does not change. Keep this directory. Start a new server without a"
               + " bootstrap, or it may found a second, empty group, and call addVoter on the leader."
-              + " Take removed servers off the list",
+              + " Once the members change, start all servers without a bootstrap",
           id,
           others,
           members);

@@ -13,7 +13,6 @@ import io.raftlessons.membership.ReadLevel;
 import io.raftlessons.replication.Applied;
 import io.raftlessons.replication.RaftException;
 import io.raftlessons.replication.StateMachine;
-import io.raftlessons.replication.UnknownCommandException;
 import io.raftlessons.runtime.FreePorts;
 import io.raftlessons.snapshots.Raft;
 import io.raftlessons.snapshots.RaftBuilder;
@@ -101,7 +100,7 @@ class Chapter11Test {
 
     s0.close();
     await().atMost(LIMIT).until(() -> voters(s1).equals(List.of("s1", "s2")));
-    assertThat(s2.read(ReadLevel.LINEARIZABLE, () -> seatsOfS2.owners.get("7")).join())
+    assertThat(s2.read(ReadLevel.LINEARIZABLE, () -> seatsOfS2.owners.get("7"), LIMIT).join())
         .isEqualTo("Ada");
   }
 
@@ -157,12 +156,21 @@ class Chapter11Test {
   }
 
   @Test
-  void bootstrapOnANewDiskStopsTheServerWhenTheOldGroupReachesIt() throws IOException {
-    groupThatHasSoldToAdaAndLostS0();
-    Raft s0 = bootstrap("s0", "new-disk");
+  void shopAnswersAnyOrderAndRestoresItsSales() throws IOException {
+    Raft s0 = group(1);
+    assertThat(sell(s0, "Ada Lovelace 7")).isEqualTo("seat 7 belongs to Ada Lovelace");
+    for (String order : List.of("", " ", "Ada", "Ada ", " 7")) {
+      assertThat(sell(s0, order)).startsWith("refused");
+    }
+    s0.apply(new byte[] {-1, ' ', -2}).join();
+    String name = "#Zoë=\\u12\n" + "x".repeat(70_000);
+    sell(s0, name + " #8:");
+    s0.snapshot().join();
+    s0.close();
 
-    await().atMost(LIMIT).until(() -> s0.failure().isPresent());
-    assertThat(s0.failure().orElseThrow()).hasMessageContaining("refuses the disk of s0");
+    Raft restarted = group(1);
+    assertThat(sell(restarted, "Bob 7")).isEqualTo("seat 7 belongs to Ada Lovelace");
+    assertThat(sell(restarted, "Bob #8:")).isEqualTo("seat #8: belongs to " + name);
   }
 
   private Raft groupThatHasSoldToAdaAndLostS0() throws IOException {
@@ -238,12 +246,13 @@ class Chapter11Test {
     }
 
     private byte[] order(Command command) {
-      String[] words = text(command.data()).split(" ");
-      if (words.length != 2) {
-        throw new UnknownCommandException(command);
+      String order = text(command.data()).trim();
+      int lastSpace = order.lastIndexOf(' ');
+      if (lastSpace < 0) {
+        return bytes("refused: write a name and a seat");
       }
-      String seat = words[1];
-      owners.putIfAbsent(seat, words[0]);
+      String seat = order.substring(lastSpace + 1);
+      owners.putIfAbsent(seat, order.substring(0, lastSpace));
       return bytes("seat " + seat + " belongs to " + owners.get(seat));
     }
 

@@ -57,8 +57,8 @@ class BackupAdviceTest {
     @Override
     public void restore(InputStream snapshot) throws IOException {
       byte[] content = snapshot.readAllBytes();
-      if (Arrays.equals(content, Files.readAllBytes(damagedBackup))) {
-        content = Files.readAllBytes(intactBackup);
+      if (Arrays.equals(content, Files.readAllBytes(damagedBackup.resolve("content")))) {
+        content = Files.readAllBytes(intactBackup.resolve("content"));
       }
       super.restore(new ByteArrayInputStream(content));
     }
@@ -72,13 +72,15 @@ class BackupAdviceTest {
   @BeforeEach
   void writeBackups(@TempDir Path directory) throws IOException {
     byte[] state = ByteBuffer.allocate(Long.BYTES).putLong(100).array();
-    intactBackup = Files.write(directory.resolve("intact"), state);
-    damagedBackup = Files.write(directory.resolve("damaged"), Arrays.copyOf(state, 5));
+    intactBackup = Files.createDirectory(directory.resolve("intact"));
+    damagedBackup = Files.createDirectory(directory.resolve("damaged"));
+    Files.write(intactBackup.resolve("content"), state);
+    Files.write(damagedBackup.resolve("content"), Arrays.copyOf(state, 5));
   }
 
   private static Counter tryBackup(Path backup) throws IOException {
     Counter trial = new Counter();
-    try (InputStream content = Files.newInputStream(backup)) {
+    try (InputStream content = Files.newInputStream(backup.resolve("content"))) {
       trial.restore(content);
     }
     return trial;
@@ -123,7 +125,7 @@ class BackupAdviceTest {
   }
 
   private void restore(Path backup) throws IOException {
-    byte[] content = Files.readAllBytes(backup);
+    byte[] content = Files.readAllBytes(backup.resolve("content"));
     SnapshotChecksum checksum = new SnapshotChecksum();
     checksum.update(ByteBuffer.wrap(content));
     SnapshotMeta meta =

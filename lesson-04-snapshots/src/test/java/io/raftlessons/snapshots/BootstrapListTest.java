@@ -31,6 +31,6 @@ class BootstrapListTest {
     assertThat(warningsOfStart(directory, "a", "b", "c"))
         .singleElement()
         .asString()
-        .contains("lists [c]", "members [a, b]", "addVoter");
+        .contains("lists [c]", "members [a, b]", "addVoter", "all servers without a bootstrap");
   }
 }

@@ -1,12 +1,18 @@
 package io.raftlessons.snapshots;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.raftlessons.replication.RaftException;
+import io.raftlessons.replication.ReplicationConfig;
+import io.raftlessons.replication.StateMachine;
 import io.raftlessons.runtime.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -120,6 +126,93 @@ class EmbeddingTest {
       assertThat(call(ports.get(id), "GET", "/notes/b", "")).isEqualTo("in the log\n");
       assertThat(call(ports.get(id), "GET", "/notes/c", "")).isEqualTo("without s1\n");
     }
+  }
+
+  @Test
+  @Timeout(300)
+  void notesWithOneListFormAGroupAndRefuseBadInput() throws IOException, InterruptedException {
+    compile("../docs/embedding/src/main/java/Notes.java");
+    int port = freePort();
+    int otherPort = freePort();
+    assertThat(start("s1", "Notes", "s1", "" + port, "s1:" + port).waitFor()).isNotZero();
+    assertThat(directory.resolve("s1.log")).content().contains("as ID=HOST:PORT");
+
+    String s1 = "s1=127.0.0.1:" + port;
+    String s2 = "s2=127.0.0.1:" + otherPort;
+    start("s1", "Notes", "s1", "" + port, s1, s2);
+    start("s2", "Notes", "s2", "" + otherPort, s1, s2);
+    call(port, "PUT", "/notes/a", "short");
+    int limit = ReplicationConfig.defaults().maxEntryBytes();
+    for (int bytes : List.of(limit, 3 * limit)) {
+      HttpRequest large =
+          HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + (port + 1000) + "/notes/a"))
+              .PUT(HttpRequest.BodyPublishers.ofByteArray(new byte[bytes]))
+              .build();
+      assertThat(client.send(large, HttpResponse.BodyHandlers.ofString()).statusCode())
+          .isEqualTo(413);
+    }
+    assertThat(call(otherPort, "GET", "/notes/a", "")).isEqualTo("short\n");
+  }
+
+  /** Runs the listing of "Create a server", with free ports in place of its own. */
+  @Test
+  void serverOfTheGuideFoundsNothingOnALostDiskAndCanBeReplaced() throws IOException {
+    try (var loader =
+            new URLClassLoader(new URL[] {directory.toUri().toURL()}, getClass().getClassLoader());
+        var group = new TcpGroup(directory)) {
+      String source = Files.readString(PROJECT.resolve("src/main/java/ThreeServers.java"));
+      for (int number = 1; number <= 3; number++) {
+        source = source.replace("127.0.0.1:700" + number, group.address("s" + number));
+      }
+      compile(Files.writeString(directory.resolve("ThreeServers.java"), source).toString());
+      List<String> founders = List.of("s1", "s2", "s3");
+      for (String id : founders) {
+        startAsInGuide(loader, group, id);
+      }
+      group.leader().submit(new byte[0], TcpGroup.SOON).join();
+      assertThat(founders).map(group::count).containsOnly(1);
+      for (String id : founders) {
+        group.stop(id);
+      }
+
+      Files.move(group.directory("s1"), directory.resolve("lost"));
+      Raft empty = startAsInGuide(loader, group, "s1");
+      assertThatThrownBy(empty.submit(new byte[0], Duration.ofSeconds(1))::join)
+          .hasCauseInstanceOf(RaftException.EnqueueTimeout.class);
+      startAsInGuide(loader, group, "s2");
+      startAsInGuide(loader, group, "s3");
+      assertThat(group.count("s2")).isEqualTo(1);
+
+      Raft added = startAsInGuide(loader, group, "s4");
+      assertThat(added.getConfiguration().latest().getServersList()).isEmpty();
+      // On a busy machine, the leader can change during the replacement.
+      await()
+          .atMost(LONGEST_OUTAGE)
+          .ignoreExceptions()
+          .untilAsserted(
+              () -> {
+                group.leader().removeServer("s1", 0, TcpGroup.SOON).join();
+                group.leader().addVoter("s4", group.address("s4"), 0, TcpGroup.SOON).join();
+              });
+      assertThat(group.count("s4")).isEqualTo(1);
+    }
+  }
+
+  private static Raft startAsInGuide(ClassLoader loader, TcpGroup group, String id)
+      throws IOException {
+    return group.start(
+        id,
+        (builder, data, machine) -> {
+          try {
+            return (Raft)
+                loader
+                    .loadClass("ThreeServers")
+                    .getMethod("open", String.class, String.class, Path.class, StateMachine.class)
+                    .invoke(null, id, group.address(id), data, machine);
+          } catch (ReflectiveOperationException e) {
+            throw new IOException(e);
+          }
+        });
   }
 
   /** Repeats a transfer until the target refuses it because it is the leader. */

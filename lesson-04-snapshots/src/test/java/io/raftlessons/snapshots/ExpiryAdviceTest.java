@@ -18,12 +18,16 @@ import org.junit.jupiter.api.Test;
 
 /** Follows the advice of docs/embed/expiry.md, which shows parts of this class. */
 class ExpiryAdviceTest {
-  /** Reserves seats. A command is the name of a seat, or empty to let only time pass. */
+  /** Reserves seats. A command is "SEAT CUSTOMER", or empty to let only time pass. */
   private static final class Reservations implements StateMachine {
     private static final long HOLD_MILLIS = 20_000;
+    private static final int MAX_COMMAND_BYTES = 1_000;
 
-    /** The log time at which the reservation of each seat ends, in milliseconds. */
-    final Map<String, Long> endOf = new TreeMap<>();
+    /** A reservation. Its end is a log time in milliseconds. */
+    record Hold(String customer, long end) {}
+
+    /** The reservation of each seat that has one. */
+    final Map<String, Hold> holds = new TreeMap<>();
 
     @Override
     public List<byte[]> apply(List<Command> batch) {
@@ -32,23 +36,26 @@ class ExpiryAdviceTest {
 
     private String reserve(Command command) {
       long now = command.timeMillis();
-      endOf.values().removeIf(end -> end <= now);
-      String seat = new String(command.data(), UTF_8);
-      if (seat.isEmpty()) {
-        return "tick";
+      holds.values().removeIf(hold -> hold.end() <= now);
+      String[] words = new String(command.data(), UTF_8).split(" ", 2);
+      if (words.length < 2 || command.data().length > MAX_COMMAND_BYTES) {
+        return "nothing reserved";
       }
-      return endOf.putIfAbsent(seat, now + HOLD_MILLIS) == null ? "reserved" : "taken";
+      String customer = words[1];
+      Hold hold = holds.computeIfAbsent(words[0], seat -> new Hold(customer, now + HOLD_MILLIS));
+      return hold.customer().equals(customer) ? "reserved" : "taken";
     }
 
     @Override
     public Snapshot snapshot() {
-      Map<String, Long> copy = new TreeMap<>(endOf);
+      Map<String, Hold> copy = new TreeMap<>(holds);
       return stream -> {
         DataOutputStream out = new DataOutputStream(stream);
         out.writeInt(copy.size());
-        for (Map.Entry<String, Long> reservation : copy.entrySet()) {
+        for (Map.Entry<String, Hold> reservation : copy.entrySet()) {
           out.writeUTF(reservation.getKey());
-          out.writeLong(reservation.getValue());
+          out.writeUTF(reservation.getValue().customer());
+          out.writeLong(reservation.getValue().end());
         }
       };
     }
@@ -56,9 +63,9 @@ class ExpiryAdviceTest {
     @Override
     public void restore(InputStream snapshot) throws IOException {
       DataInputStream in = new DataInputStream(snapshot);
-      endOf.clear();
+      holds.clear();
       for (int left = in.readInt(); left > 0; left--) {
-        endOf.put(in.readUTF(), in.readLong());
+        holds.put(in.readUTF(), new Hold(in.readUTF(), in.readLong()));
       }
     }
   }
@@ -85,26 +92,50 @@ class ExpiryAdviceTest {
     group.run(1_000);
     Reservations machine = machines.get(group.leader().id());
 
-    assertThat(send(group, "A1")).isEqualTo("reserved");
+    assertThat(send(group, "A1 Ada")).isEqualTo("reserved");
     passLogTime(group, 19_000);
-    assertThat(send(group, "A1")).isEqualTo("taken");
+    assertThat(send(group, "A1 Bob")).isEqualTo("taken");
     passLogTime(group, 3_000);
     group.await(group.leader().barrier());
-    assertThat(machine.endOf).as("reservations without a further command").containsKey("A1");
+    assertThat(machine.holds).as("reservations without a further command").containsKey("A1");
     assertThat(group.leader().logTime().orElseThrow().toEpochMilli())
-        .isGreaterThan(machine.endOf.get("A1"));
+        .isGreaterThan(machine.holds.get("A1").end());
 
-    assertThat(send(group, "")).isEqualTo("tick");
-    assertThat(machine.endOf).isEmpty();
-    assertThat(send(group, "A1")).isEqualTo("reserved");
+    assertThat(send(group, "")).isEqualTo("nothing reserved");
+    assertThat(machine.holds).isEmpty();
+    assertThat(send(group, "A1 Bob")).isEqualTo("reserved");
+  }
+
+  @Test
+  void customerKeepsTheSeatThroughBadInputARestartAndARetryAtTheNextLeader() throws IOException {
+    ManualCluster group = ManualCluster.running(3);
+    for (String id : List.of("s1", "s2", "s3")) {
+      group.start(id, new Reservations());
+    }
+    group.run(1_000);
+    assertThat(send(group, "A1 Ada Lovelace")).isEqualTo("reserved");
+    assertThat(send(group, "A2")).isEqualTo("nothing reserved");
+    assertThat(send(group, "A2 " + "x".repeat(70_000))).isEqualTo("nothing reserved");
+
+    group.cutOff.add(group.leader().id());
+    for (String id : List.of("s1", "s2", "s3")) {
+      group.await(group.raft(id).snapshot());
+      group.start(id, new Reservations());
+    }
+    group.run(1_000);
+
+    assertThat(send(group, "A1 Bob")).isEqualTo("taken");
+    assertThat(send(group, "A1 Ada Lovelace")).isEqualTo("reserved");
   }
 
   @Test
   @Tag("slow")
   @Tag("release")
   void allReplicasEndTheSameReservations() {
-    StateMachineCheck.of(Reservations::new, random -> ("A" + random.nextInt(9)).getBytes(UTF_8))
-        .state(machine -> machine.endOf)
+    StateMachineCheck.of(
+            Reservations::new,
+            random -> ("A" + random.nextInt(9) + " c" + random.nextInt(3)).getBytes(UTF_8))
+        .state(machine -> machine.holds)
         .run();
   }
 }

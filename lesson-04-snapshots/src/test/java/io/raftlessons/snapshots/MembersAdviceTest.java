@@ -7,12 +7,15 @@ import static org.awaitility.Awaitility.await;
 import io.raftlessons.membership.Configurations;
 import io.raftlessons.membership.MemberStatus;
 import io.raftlessons.membership.MembershipEffect.Reached;
+import io.raftlessons.membership.MembershipEffect.Reason;
 import io.raftlessons.membership.MembershipException;
+import io.raftlessons.replication.RaftException;
 import io.raftlessons.wire.Server;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -34,13 +37,19 @@ class MembersAdviceTest {
   }
 
   private static void join(Raft leader, String id, String address, Duration timeout) {
-    boolean isNew = Configurations.find(leader.getConfiguration().latest(), id) == null;
+    Server known = Configurations.find(leader.getConfiguration().latest(), id);
+    boolean votes = known != null && known.getSuffrage() == Server.Suffrage.VOTER;
+    if (votes && !known.getAddress().equals(address)) {
+      // addVoter would move this voter to the address, even if no server answers there.
+      throw new IllegalArgumentException(id + " is a voter at " + known.getAddress());
+    }
     try {
       leader.addVoter(id, address, 0, timeout).join();
     } catch (CompletionException e) {
-      if (isNew
+      if (known == null
           && e.getCause() instanceof MembershipException failure
-          && failure.reached() == Reached.NONVOTER) {
+          && failure.reached() == Reached.NONVOTER
+          && failure.reason() != Reason.LEADERSHIP_LOST) {
         leader.removeServer(id, 0, timeout).join();
       }
       throw e;
@@ -48,6 +57,10 @@ class MembersAdviceTest {
   }
 
   private static boolean hasMajorityWithout(Raft leader, String id, long barrierIndex) {
+    if (Configurations.find(leader.getConfiguration().latest(), id) == null) {
+      // removeServer would succeed for a mistyped id, and you would then close a voter.
+      throw new IllegalArgumentException(id + " is no member");
+    }
     List<MemberStatus> voters =
         leader.members().join().stream()
             .filter(member -> member.server().getSuffrage() == Server.Suffrage.VOTER)
@@ -113,5 +126,33 @@ class MembersAdviceTest {
 
     group.start("s3");
     assertThat(group.count("s3")).isZero();
+  }
+
+  @Test
+  void mistypedIdNeitherMovesAVoterNorPassesTheCheck() throws IOException {
+    group.create("s1", "s2");
+    Raft leader = group.leader();
+
+    assertThatThrownBy(() -> join(leader, "s2", group.address("s3"), SHORT))
+        .hasMessage("s2 is a voter at " + group.address("s2"));
+    assertThatThrownBy(() -> hasMajorityWithout(leader, "S2", 0)).hasMessage("S2 is no member");
+    leader.removeServer("S2", 0, TcpGroup.SOON).join();
+    assertThat(members()).containsExactly("s1", "s2");
+  }
+
+  @Test
+  void deposedLeaderReportsTheNonvoterThatItLeavesAndAllowsNoRemoval() throws IOException {
+    group.create("s1", "s2");
+    Raft leader = group.leader();
+    String other = leader.id().equals("s1") ? "s2" : "s1";
+    String address = group.address("nobody");
+    var joining = CompletableFuture.runAsync(() -> join(leader, "s3", address, Duration.ZERO));
+    await().atMost(TcpGroup.SOON).until(() -> members().contains("s3"));
+    long barrier = leader.barrier().join().index();
+    group.stop(other);
+
+    assertThatThrownBy(joining::join).hasMessageContainingAll("leadership was lost", "NONVOTER");
+    assertThatThrownBy(() -> hasMajorityWithout(leader, other, barrier))
+        .hasCauseInstanceOf(RaftException.NotLeader.class);
   }
 }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftlessons.core.RaftConfig;
 import io.raftlessons.membership.ReadLevel;
 import io.raftlessons.replication.StateMachine;
+import io.raftlessons.runtime.PortableFiles;
 import io.raftlessons.wire.SnapshotMeta;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,7 +43,9 @@ class OpenFromBackupTest {
     group = new TcpGroup(root.resolve("new"));
   }
 
-  private static void saveBackup(Raft raft, Path backup) throws IOException {
+  private static void saveBackup(Raft raft, Path backup, Duration timeout) throws IOException {
+    // Without this read, a server that lags or is cut off would save a stale state.
+    raft.read(ReadLevel.LINEARIZABLE, () -> true, timeout).join();
     Files.createDirectory(backup);
     try (SnapshotSource source = raft.openSnapshot(raft.snapshot().join().getId()).join();
         OutputStream content = Files.newOutputStream(backup.resolve("content"), CREATE_NEW, SYNC)) {
@@ -49,6 +53,8 @@ class OpenFromBackupTest {
       // The meta comes last, so that an interrupted backup has none.
       Files.write(backup.resolve("meta"), source.meta().toByteArray(), CREATE_NEW, SYNC);
     }
+    PortableFiles.syncDirectory(backup);
+    PortableFiles.syncDirectory(backup.toAbsolutePath().getParent());
   }
 
   private static Raft foundGroup(
@@ -75,7 +81,7 @@ class OpenFromBackupTest {
       old.builder("s1").recover(old.directory("s1"), old.voters("s1"));
       old.start("s1");
       old.write(1);
-      saveBackup(old.leader(), backup);
+      saveBackup(old.leader(), backup, TcpGroup.SOON);
     }
 
     group.start(
@@ -170,5 +176,40 @@ class OpenFromBackupTest {
 
     group.start("s1");
     assertThat(group.count("s1")).isEqualTo(8);
+  }
+
+  @Test
+  @Tag("slow")
+  void backupRightAfterARestartHasAllWritesAndOverwritesNoOtherBackup() throws IOException {
+    Path backup = root.resolve("backup");
+    group.create("old");
+    group.write(1);
+    group.leader().snapshot().join();
+    group.write(2);
+    group.stop("old");
+    Raft restarted = group.start("old");
+    saveBackup(restarted, backup, TcpGroup.SOON);
+    group.write(1);
+    assertThatThrownBy(() -> saveBackup(restarted, backup, TcpGroup.SOON))
+        .isInstanceOf(IOException.class);
+
+    group.start(
+        "s1", (builder, directory, machine) -> foundGroup(builder, directory, machine, backup));
+    assertThat(group.count("s1")).isEqualTo(3);
+  }
+
+  @Test
+  @Tag("slow")
+  void serverWithoutAQuorumOrWithoutDataSavesNoBackup() throws IOException {
+    Path backup = root.resolve("backup");
+    group.create("s1", "s2");
+    Raft leader = group.leader();
+    group.stop(leader.id().equals("s1") ? "s2" : "s1");
+
+    for (Raft raft : List.of(leader, group.start("empty"))) {
+      assertThatThrownBy(() -> saveBackup(raft, backup, Duration.ofMillis(100)))
+          .hasCauseInstanceOf(TimeoutException.class);
+    }
+    assertThat(backup).doesNotExist();
   }
 }

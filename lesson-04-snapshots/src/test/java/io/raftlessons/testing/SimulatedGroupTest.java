@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -72,24 +73,45 @@ class SimulatedGroupTest {
     assertThat(group.machine(leader).total).isEqualTo(1);
   }
 
-  @Test
-  void randomFaultsLoseNoAcknowledgedCommand() {
-    var group = newGroup();
-    List<CompletableFuture<Applied>> calls = new ArrayList<>();
-    group.withFaults(
-        () -> {
-          for (int i = 0; i < 100; i++) {
-            if (group.isUp("a")) {
-              calls.add(group.raft("a").submit(ADD_ONE, TIMEOUT));
+  private static void checkUnderFaults(BiFunction<Raft, Duration, CompletableFuture<?>> addOne) {
+    for (long seed = 1; seed <= 10; seed++) {
+      var group = new SimulatedGroup<>(seed, List.of("a", "b", "c"), id -> new Sum());
+      List<CompletableFuture<?>> calls = new ArrayList<>();
+      group.withFaults(
+          () -> {
+            for (int i = 0; i < 100; i++) {
+              if (group.isUp("a")) {
+                // The timeout is shorter than an outage, so some calls end in doubt.
+                calls.add(addOne.apply(group.raft("a"), Duration.ofMillis(200)));
+              }
+              group.run(Duration.ofMillis(100));
             }
-            group.run(Duration.ofMillis(100));
-          }
-        });
-    group.run(TIMEOUT);
-    long succeeded =
-        calls.stream().filter(call -> call.isDone() && !call.isCompletedExceptionally()).count();
-    assertThat(succeeded).isPositive();
-    assertThat(group.machine("b").total).isBetween(succeeded, (long) calls.size());
+          });
+      group.run(TIMEOUT);
+      long succeeded =
+          calls.stream().filter(call -> call.isDone() && !call.isCompletedExceptionally()).count();
+      assertThat(group.machine("b").total)
+          .as("total with seed %d", seed)
+          .isBetween(succeeded, (long) calls.size());
+      group.await(addOne.apply(group.raft("a"), TIMEOUT)); // Without faults, a call must succeed.
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void randomFaultsLoseNoAcknowledgedCommand() {
+    checkUnderFaults((raft, timeout) -> raft.submit(ADD_ONE, timeout));
+  }
+
+  private static CompletableFuture<Applied> retryBlindly(Raft raft, Duration timeout) {
+    return raft.submit(ADD_ONE, timeout)
+        .exceptionallyCompose(failure -> retryBlindly(raft, timeout));
+  }
+
+  @Test
+  void randomFaultsRevealABlindRetry() {
+    assertThatThrownBy(() -> checkUnderFaults(SimulatedGroupTest::retryBlindly))
+        .hasMessageContaining("total with seed");
   }
 
   @Test
