@@ -252,8 +252,7 @@ class CompactionTest {
     ReplicationFixture f = followerWithCompactedLog();
     String situation =
         "A follower has deleted its committed entries 1 to 3, and receives entries 2 to 6. ";
-    String advice =
-        " It must accept the message: log.covers knows deleted entries, and log.has does not.";
+    String advice = " It must accept the message: log.covers is also true for deleted entries.";
     try {
       f.append(3, 1, 1, 4, entry(2, 1), entry(3, 2), entry(4, 2), entry(5, 2), entry(6, 3));
     } catch (IllegalStateException e) {

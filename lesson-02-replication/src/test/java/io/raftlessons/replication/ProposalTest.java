@@ -64,18 +64,18 @@ class ProposalTest {
     ByteString extensions = ByteString.copyFromUtf8("x");
     f.step(s -> f.replication.propose(s, Entry.Type.BARRIER, ByteString.EMPTY, extensions));
     expect(
-        "The leader got a barrier with the extensions x, at the time 1000.",
+        "The leader got a command of type BARRIER with the extensions x, at the time 1000.",
         "The type of the entry",
         f.log.get(4).getType(),
         Entry.Type.BARRIER);
     assertThat(f.log.get(4).getExtensions())
         .withFailMessage(
-            "The leader got a barrier with the extensions \"x\".\n"
+            "The leader got a command of type BARRIER with the extensions \"x\".\n"
                 + "The entry has the extensions \"%s\", but should keep the given ones.",
             f.log.get(4).getExtensions().toStringUtf8())
         .isEqualTo(extensions);
     expect(
-        "The leader got a barrier with the extensions x, at the time 1000.",
+        "The leader got a command of type BARRIER with the extensions x, at the time 1000.",
         "The log time of the entry",
         f.log.get(4).getTime(),
         1_000);

@@ -138,7 +138,7 @@ public abstract class AbstractMembership implements Membership, PeerListener {
    * server, in any role, after each commit. The group should get its next leader without waiting
    * for a timeout. The message {@code TimeoutNow} serves that purpose: its receiver starts an
    * election at once. If an operator has asked this leader to hand over its leadership, that
-   * transfer has already chosen the successor.
+   * transfer has already chosen the successor, but may not have sent it the message yet.
    *
    * <p>The leader must never leave while its removal could still be lost, and never cause a split
    * vote.

@@ -154,7 +154,8 @@ public abstract class AbstractSequencer implements Sequencer {
 
   /**
    * Answers all waiting reads that are safe by now. The function {@code PendingRead.ready()} of a
-   * read takes its {@code PendingRead.index()}.
+   * read takes its {@code PendingRead.index()}. A message that leaves at the time of a read's
+   * arrival counts as sent after the read.
    *
    * <p>A read must never be answered twice, or if another node may have been the leader when it
    * arrived.

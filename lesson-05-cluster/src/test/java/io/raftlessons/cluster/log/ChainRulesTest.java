@@ -99,7 +99,7 @@ class ChainRulesTest {
     String sameBase = text(rules.extended(chain, segment("s3", 5, "c", "b", "c")));
     HarmlessFailure.throwIf(
         sameBase.equals("3: [s1, s2, s3]"),
-        "The new segment s3 has the same base as s2, so s2 has no records. The chain keeps s2, but s3 must replace it.");
+        "The new segment s3 has the same base as s2, so no record is read from s2. The chain keeps s2, but s3 must replace it.");
     expect(
         "The chain \"2: [s1, s2]\" got the segment s3, which has the same base as s2.",
         "The new chain",

@@ -86,7 +86,8 @@ class LogServerTest {
         .orElseThrow(
             () ->
                 new AssertionError(
-                    "The log server got records of segment s1. It has no copy, but should have one."));
+                    "The log server got the first records of the new segment s1, whose writer has read"
+                        + " the same chain.\nIt has no copy, but stateOfNewCopy should let it begin one."));
   }
 
   @Points(1)
