@@ -16,6 +16,9 @@ const tally = restate.object({
     slowAdd: hang,
     forward: restate.handlers.object.exclusive(suspends, (ctx, key) => ctx.objectClient(tally, key).slowAdd(5)),
     wait: restate.handlers.object.exclusive(suspends, (ctx) => {
+      // The journal and the state exceed the limits of the rules before 0.17.
+      for (let step = 0; step < 10_001; step++) ctx.set("step", 0);
+      for (const key of ["left", "right"]) ctx.set(key, "x".repeat(600_000));
       const awakeable = ctx.awakeable();
       ctx.set("awakeable", awakeable.id);
       return awakeable.promise;

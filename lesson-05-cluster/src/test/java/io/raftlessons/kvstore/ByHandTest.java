@@ -52,6 +52,9 @@ class ByHandTest {
    */
   private static final Path VERSION_0_11 = Path.of("src/test/resources/emptypage/by-hand-0.11");
 
+  /** The directory of a cluster whose servers have its id. Server s3 has replaced s1. */
+  private static final Path VERSION_0_16 = Path.of("src/test/resources/emptypage/by-hand-0.16");
+
   private static final Path OUR_INGRESS =
       Path.of("src/main/java/io/raftlessons/emptypage/lesson5/PlainIngress.java");
 
@@ -322,6 +325,16 @@ class ByHandTest {
     java("run", "0");
     java("run", "3");
     assertThat(order(3, "book", "order-17")).isEqualTo("book");
+    assertThat(call(0, "GET", "/kv/cart")).isEqualTo("book & pen");
+  }
+
+  @Test
+  void serversOfVersion016KeepTheirValuesAndIdempotencyKeys() throws Exception {
+    startWithOldData(VERSION_0_16, "bucket").close();
+    java("run", "0");
+    java("run", "3");
+    assertThat(order(3, "book", "order-17")).isEqualTo("book");
+    assertThat(order(0, " & pen", "order-18")).isEqualTo("book & pen");
     assertThat(call(0, "GET", "/kv/cart")).isEqualTo("book & pen");
   }
 

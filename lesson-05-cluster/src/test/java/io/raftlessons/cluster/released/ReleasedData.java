@@ -60,6 +60,11 @@ record ReleasedData(String name) {
     return having("/services", "backup.zip");
   }
 
+  /** Returns the directories that {@link EmbeddedGroup} has written with a released library. */
+  static List<ReleasedData> library() throws IOException {
+    return having("/library", "data.zip");
+  }
+
   private static List<ReleasedData> having(String suffix, String file) throws IOException {
     try (Stream<Path> releases = Files.list(DIRECTORY)) {
       return releases

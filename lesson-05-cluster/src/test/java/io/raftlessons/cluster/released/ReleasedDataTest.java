@@ -79,6 +79,21 @@ class ReleasedDataTest {
     return Optional.of(manual.get(0).id());
   }
 
+  @ParameterizedTest
+  @MethodSource("io.raftlessons.cluster.released.ReleasedData#library")
+  void groupsOfAReleasedLibraryKeepTheirMembersAndCommands(ReleasedData data) throws Exception {
+    data.copyDirectory(temporary);
+    for (String name : List.of("bootstrapped", "imported")) {
+      try (EmbeddedGroup group = new EmbeddedGroup(temporary.resolve(name), 3)) {
+        group.submit(0, " three");
+        assertThat(List.of(0, 1, 2))
+            .as(name)
+            .map(group::read)
+            .containsOnly("snapshot one two three");
+      }
+    }
+  }
+
   /** Three nodes of 0.10 have written this data in the region fa_IR, without a bucket. */
   @Test
   void directoryWithRegionalDigitsOpensWhole() throws Exception {
