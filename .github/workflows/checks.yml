@@ -17,7 +17,7 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
-  # These jobs together run what ".ci/run release" runs. WorkflowsTest checks that no stage is missing.
+  # These jobs together run the stages of ".ci/run release". WorkflowsTest checks that no stage is missing.
   stages:
     if: vars.RUN_CHECKS == 'true'
     strategy:

@@ -20,9 +20,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests that {@code docs/play.html} has the present servers and the present page. */
+/** Tests that a release's {@code docs/play.html} has the present servers and the present page. */
 @Tag("slow")
 @Tag("release")
+@Tag("play-file")
 class PlayFileBrowserTest {
   private static final String OUTDATED = "docs/play.html is outdated. Run .ci/regenerate play";
 

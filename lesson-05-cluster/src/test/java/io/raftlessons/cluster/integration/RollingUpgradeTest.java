@@ -43,7 +43,7 @@ class RollingUpgradeTest {
   @TempDir Path temporary;
 
   static List<ReleasedProgram> earlierReleases() {
-    return UpgradeOrigins.beforeTheLast(ReleasedProgram.ALL);
+    return UpgradeOrigins.beforeTheLast(ReleasedProgram.ALL, ReleasedProgram::version);
   }
 
   @Test

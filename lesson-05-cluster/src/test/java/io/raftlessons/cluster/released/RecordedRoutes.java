@@ -56,7 +56,7 @@ final class RecordedRoutes {
     this.service = service;
   }
 
-  /** Returns the file of each release. */
+  /** Returns the file of each release that differs from the release before it. */
   static List<Path> files() throws IOException {
     try (Stream<Path> files = Files.list(DIRECTORY)) {
       return files

@@ -39,7 +39,7 @@ class ReleasedClusterTest {
   }
 
   static List<ReleasedData> earlierReleases() throws IOException {
-    return UpgradeOrigins.beforeTheLast(oldestFirst());
+    return UpgradeOrigins.beforeTheLast(oldestFirst(), ReleasedData::name);
   }
 
   @Test

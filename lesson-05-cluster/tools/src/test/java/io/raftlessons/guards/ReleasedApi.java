@@ -1,5 +1,6 @@
 package io.raftlessons.guards;
 
+import com.google.common.collect.Iterables;
 import io.raftlessons.runtime.Internal;
 import japicmp.cmp.ClassesComparator;
 import japicmp.cmp.JarArchiveComparator;
@@ -13,6 +14,7 @@ import japicmp.model.JApiField;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,11 +33,12 @@ import javassist.bytecode.MethodInfo;
 import javassist.bytecode.MethodParametersAttribute;
 
 /**
- * The public classes of a release, and their comparison with the compiled classes by <a
+ * The public classes of the last release, and their comparison with the compiled classes by <a
  * href="https://siom79.github.io/japicmp/">japicmp</a>.
  *
  * <p>{@code released/api-VERSION.jar} contains these classes without their code. {@link
- * ReleasedApiWriter} writes such a file.
+ * ReleasedApiWriter} replaces that file only by one that includes it, so the file stands for all
+ * releases.
  */
 final class ReleasedApi {
   static final String ROOT = "io.raftlessons.";
@@ -49,9 +52,11 @@ final class ReleasedApi {
   private final JarArchiveComparator comparator;
   private final Path jar;
 
-  ReleasedApi(String version) {
-    jar = file(version);
-    List<String> today = List.of(System.getProperty("java.class.path").split(File.pathSeparator));
+  /** Prepares a comparison with this JVM's classes, before which the given jars take precedence. */
+  ReleasedApi(String... newerJars) throws IOException {
+    jar = lastFile();
+    List<String> today = new ArrayList<>(List.of(newerJars));
+    today.addAll(List.of(System.getProperty("java.class.path").split(File.pathSeparator)));
     options.setClassPathMode(ClassPathMode.TWO_SEPARATE_CLASSPATHS);
     options.setOldClassPath(Stream.concat(Stream.of(jar.toString()), today.stream()).toList());
     options.setNewClassPath(today);
@@ -60,19 +65,9 @@ final class ReleasedApi {
     comparator = new JarArchiveComparator(options);
   }
 
-  static Path file(String version) {
-    return DIRECTORY.resolve("api-" + version + ".jar");
-  }
-
-  /** Returns the versions of all releases whose classes are kept. */
-  static List<String> versions() throws IOException {
-    try (Stream<Path> files = Files.list(DIRECTORY)) {
-      return files
-          .map(file -> file.getFileName().toString())
-          .filter(name -> name.matches("api-[0-9.]+\\.jar"))
-          .map(name -> name.substring("api-".length(), name.length() - ".jar".length()))
-          .sorted()
-          .toList();
+  static Path lastFile() throws IOException {
+    try (DirectoryStream<Path> jars = Files.newDirectoryStream(DIRECTORY, "api-*.jar")) {
+      return Iterables.getOnlyElement(jars);
     }
   }
 

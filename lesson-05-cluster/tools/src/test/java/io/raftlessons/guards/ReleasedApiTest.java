@@ -1,19 +1,22 @@
 package io.raftlessons.guards;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.raftlessons.runtime.Internal;
 import io.raftlessons.runtime.Transport;
+import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 import javassist.ClassPool;
 import javassist.CtClass;
 import javassist.CtField;
 import javassist.CtNewMethod;
 import javassist.Modifier;
 import javassist.bytecode.AnnotationsAttribute;
+import javassist.bytecode.MethodInfo;
+import javassist.bytecode.MethodParametersAttribute;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Checks that programs that were written against a release still compile and run.
@@ -21,25 +24,20 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>{@code docs/contributing.md} says how to add a release.
  */
 class ReleasedApiTest {
-  /** Versions 0.8 and 0.9 have released different components, and a record cannot have both. */
-  private static final String SNAPSHOT_CONFIG =
-      "snapshots.SnapshotConfig COMPONENTS_CHANGED from"
-          + " [threshold, interval, trailing, maxChunkBytes, maxBytesPerSecond]";
+  private final ReleasedApi api;
 
-  private final ReleasedApi api = new ReleasedApi("0.4.0");
+  ReleasedApiTest() throws IOException {
+    api = new ReleasedApi();
+  }
 
-  @ParameterizedTest
-  @MethodSource("io.raftlessons.guards.ReleasedApi#versions")
-  void programsWrittenForAReleaseStillWork(String version) throws Exception {
-    ReleasedApi release = new ReleasedApi(version);
-    assertThat(release.problems(release.names()))
-        .filteredOn(problem -> !problem.equals(SNAPSHOT_CONFIG))
+  @Test
+  void programsWrittenForAReleaseStillWork() throws Exception {
+    assertThat(api.problems(api.names()))
         .as(
             """
-            Programs that were written against version %s no longer work. Keep the old \
+            Programs that were written against a release no longer work. Keep the old \
             signature beside the new one, add no component to a record, \
-            and give a new method of an interface a default body.""",
-            version)
+            and give a new method of an interface a default body.""")
         .isEmpty();
   }
 
@@ -61,7 +59,7 @@ class ReleasedApiTest {
 
   @Test
   void interfacesInsideAnInternalInterfaceAreNotCompared() throws Exception {
-    assertThat(new ReleasedApi("0.5.0").names())
+    assertThat(api.names())
         .contains("emptypage.RaftServer$Outside")
         .doesNotContain("runtime.StreamLayer$Outgoing");
   }
@@ -118,9 +116,24 @@ class ReleasedApiTest {
     assertThat(api.problems(List.of("wire.EntryOrBuilder"))).isEmpty();
   }
 
+  public record Pair(int left, int right) {}
+
   @Test
-  void newRecordComponentIsReported() throws Exception {
-    assertThat(api.problems(List.of("snapshots.SnapshotConfig"))).containsExactly(SNAPSHOT_CONFIG);
+  void changedRecordComponentsAreReported() throws Exception {
+    String name = "guards.ReleasedApiTest$Pair";
+    MethodInfo constructor = api.released(name).getConstructors()[0].getMethodInfo();
+    String[] components = {"right", "left"};
+    constructor.addAttribute(
+        new MethodParametersAttribute(constructor.getConstPool(), components, new int[2]));
+    assertThat(api.problems(List.of(name)))
+        .containsExactly(name + " COMPONENTS_CHANGED from [right, left]");
+  }
+
+  @Test
+  void fixtureIsNotReplacedByOneThatLacksAClass() {
+    assertThatIOException()
+        .isThrownBy(() -> ReleasedApiWriter.requireLastApi(ReleasedApi.lastFile(), Set.of()))
+        .withMessageContaining("snapshots.Raft CLASS_REMOVED");
   }
 
   @Test

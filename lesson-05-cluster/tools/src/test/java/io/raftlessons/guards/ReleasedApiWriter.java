@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
@@ -35,7 +36,7 @@ public final class ReleasedApiWriter {
 
   private ReleasedApiWriter() {}
 
-  /** Writes the file for the release whose unpacked package is the only argument. */
+  /** Replaces the file by that of the release whose unpacked package is the only argument. */
   public static void main(String[] arguments) throws IOException, NotFoundException {
     Path cluster = Path.of(arguments[0]);
     ClassPool pool = new ClassPool(true);
@@ -55,13 +56,34 @@ public final class ReleasedApiWriter {
     }
     names.addAll(load(pool, cluster.resolve("lesson-05-cluster.jar"), OPERATOR_MESSAGES));
     Map<String, CtClass> classes = promised(pool, names);
-    try (var jar = new JarOutputStream(Files.newOutputStream(ReleasedApi.file(version)))) {
+    Path written = cluster.resolve("api-" + version + ".jar");
+    try (var jar = new JarOutputStream(Files.newOutputStream(written))) {
       for (CtClass type : classes.values()) {
         JarEntry entry = new JarEntry(type.getName().replace('.', '/') + ".class");
         entry.setTime(0); // The same classes make the same file.
         jar.putNextEntry(entry);
         signatures(type).write(new DataOutputStream(jar));
       }
+    }
+    requireLastApi(written, classes.keySet());
+    Path last = ReleasedApi.lastFile();
+    Files.copy(written, last.resolveSibling(written.getFileName()));
+    Files.delete(last);
+  }
+
+  /** Throws unless a jar with the named classes has everything that the last release promises. */
+  static void requireLastApi(Path jar, Set<String> classes) throws IOException, NotFoundException {
+    ReleasedApi last = new ReleasedApi(jar.toString());
+    List<String> problems =
+        last.names().stream()
+            .filter(name -> !classes.contains(ReleasedApi.ROOT + name))
+            .map(name -> name + " CLASS_REMOVED")
+            .toList();
+    if (problems.isEmpty()) {
+      problems = last.problems(last.names());
+    }
+    if (!problems.isEmpty()) {
+      throw new IOException("the release breaks the API: " + problems + ". Repair the program");
     }
   }
 
