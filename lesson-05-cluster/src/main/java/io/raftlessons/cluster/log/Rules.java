@@ -117,6 +117,9 @@ public final class Rules {
 
     /** The end of a handler's sleep or delay is unsigned, so a huge time is not in the past. */
     UNSIGNED_TIMES(RuleLevel.V0_17),
+
+    /** The timeout of a long input frees the key that the input took below rule level 0.8. */
+    INPUT_TIMEOUT_FREES_KEY(RuleLevel.V0_17),
     ;
 
     private final RuleLevel first;

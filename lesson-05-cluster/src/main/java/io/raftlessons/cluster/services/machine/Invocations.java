@@ -209,7 +209,7 @@ final class Invocations {
     Invocation invocation = running(timer.invocation());
     waits.timers.removeStart(invocation);
     if (invocation.state().getMissing() > 0) {
-      end(invocation, LongInputs.TIMED_OUT);
+      inputs.timeOut(invocation);
     } else if (invocation.status() == Status.SCHEDULED) {
       enter(invocation.with(state -> state.setNotBefore(0)));
     } else {

@@ -3,6 +3,7 @@ package io.raftlessons.cluster.services.machine;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
+import io.raftlessons.cluster.log.Rules.Rule;
 import io.raftlessons.cluster.services.machine.wire.EndedInvocation;
 import io.raftlessons.cluster.services.machine.wire.InvocationState;
 import io.raftlessons.cluster.services.protocol.Frame;
@@ -107,6 +108,16 @@ final class LongInputs {
             .map(invocations::running)
             .filter(invocation -> key.equals(CallKey.wantedBy(invocation.state())))
             .toList();
+  }
+
+  /** Ends an invocation whose next part has not arrived in time. */
+  void timeOut(Invocation invocation) {
+    if (invocations.rules().has(Rule.INPUT_TIMEOUT_FREES_KEY)) {
+      // A key that outlived the output of the timeout would tell a retry that the call has run.
+      discard(invocation.id());
+    } else {
+      invocations.end(invocation, TIMED_OUT);
+    }
   }
 
   /** Deletes an invocation that lacks its input, and frees its room and its key. */

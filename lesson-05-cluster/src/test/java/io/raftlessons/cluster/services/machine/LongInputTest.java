@@ -12,6 +12,8 @@ import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.cluster.services.wire.ServiceReply.Status;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests calls whose input needs several commands. */
 class LongInputTest {
@@ -95,5 +97,18 @@ class LongInputTest {
     Replica.restore(replica.machine, replica.snapshot());
     add(id, 2, "cdef", 0);
     assertThat(input(id).getValue().getContent().toStringUtf8()).isEqualTo("abcdef");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"V0_9, ABANDONED", "V0_17, UNKNOWN"})
+  void timeoutFreesTheKeyOfAnEarlierInputFrom017On(RuleLevel level, Acceptance.State expected) {
+    RuleLevel.V0_7.writeTo(replica.room.setRetention(3_600_000));
+    Invoke options = Invoke.newBuilder().setIdempotencyKey("order-7").setMissing(4).build();
+    replica.apply(replica.invoke("Greeter/greet", options));
+    level.writeTo(replica.room);
+    replica.passTo(replica.time + 61_000);
+
+    Invoke retry = replica.invoke("Greeter/greet", options).getInvoke();
+    assertThat(replica.machine.acceptance(retry).state()).isEqualTo(expected);
   }
 }

@@ -28,6 +28,11 @@ public class ServicesSimulationTest extends SimulationSuite {
     grade(reporter, 10);
   }
 
+  @Test
+  void retryRunsAfterAnInputOfEarlierRulesHasTimedOut() {
+    runPinnedSeed(17_000_006, "long input: abandoned");
+  }
+
   @Override
   protected String module() {
     return "lesson-05-cluster";
