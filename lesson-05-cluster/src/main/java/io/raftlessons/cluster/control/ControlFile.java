@@ -74,7 +74,8 @@ public record ControlFile(int port, String token, long pid) {
   /** Returns the device and inode of a file's directory, which are the same on every path to it. */
   private static String directoryOf(Path file) throws IOException {
     Path directory = file.resolveSibling(".");
-    return String.valueOf(Files.readAttributes(directory, BasicFileAttributes.class).fileKey());
+    Object key = Files.readAttributes(directory, BasicFileAttributes.class).fileKey();
+    return String.valueOf(key != null ? key : directory.toRealPath()); // Windows has no key.
   }
 
   /** Returns a text without the token, so that no log contains it. */
