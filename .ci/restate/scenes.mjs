@@ -518,7 +518,8 @@ export const scenes = {
   "long values": async (t) => {
     await t.deploy(object(t.name, { size: async (ctx, text) => text.length, store: async (ctx, text) => (ctx.set("text", text), await ctx.sleep(1)) }));
     t.see("input of 2 MB", await t.call(`${t.name}/k/size`, "x".repeat(2e6)));
-    t.see("state of 2 MB", (await t.call(`${t.name}/k/store`, "x".repeat(2e6))).status, ROW.limits);
+    t.see("state of 2 MB", (await t.call(`${t.name}/k/store`, "x".repeat(2e6))).status);
+    t.see("state of 5 MB", (await t.call(`${t.name}/k/store`, "x".repeat(5e6))).status, ROW.limits);
     t.see("key of 2,000 characters", await t.call(`${t.name}/${"k".repeat(2000)}/size`, ""), ROW.limits);
   },
 
