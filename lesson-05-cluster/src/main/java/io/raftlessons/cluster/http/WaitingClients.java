@@ -30,6 +30,10 @@ final class WaitingClients {
       new LimitWarning(
           "more than {} clients wait for outputs, so those that have waited longest get status 503. Call long handlers with /send, or allow more connections: see 'max-connections'");
 
+  private final LimitWarning endedWarning =
+      new LimitWarning(
+          "the {} connections or their memory run short, so waiting clients that have closed their side get status 499. Call long handlers with /send, or allow more connections: see 'max-connections'");
+
   private final boolean tls;
 
   /** The clients, in the order in which they began to wait. */
@@ -69,6 +73,7 @@ final class WaitingClients {
       long waited = now - client.since();
       if (hasEnded && endedExcess > 0 && waited >= GRACE_NANOS) {
         endedExcess--;
+        endedWarning.log(maxConnections);
         dismiss(
             client,
             CLIENT_CLOSED,

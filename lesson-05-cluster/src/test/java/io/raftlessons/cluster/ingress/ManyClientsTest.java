@@ -128,6 +128,7 @@ class ManyClientsTest {
     Socket younger = call(GREET);
 
     assertThat(answer(older)).startsWith("HTTP/1.1 499 ").contains("/attach returns its output");
+    assertThat(log.warnings()).filteredOn(line -> line.contains("status 499")).hasSize(1);
     assertThat(http.services().running()).isEqualTo(4);
     assertThat(older.getInputStream().read()).isNegative();
     finishCalls();
