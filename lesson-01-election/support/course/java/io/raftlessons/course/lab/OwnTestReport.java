@@ -91,18 +91,16 @@ record OwnTestReport(Lesson lesson, Consumer<String> out) {
 
   /** Returns the tests of the Raft that counts, and names those of its previous copy. */
   private List<OwnTest> ofRaft() throws IOException {
-    List<OwnTest> tests = new ArrayList<>();
-    List<String> names = new ArrayList<>();
-    for (OwnTest test : ofRaft(lesson)) {
-      names.add(test.name());
-      earlierSubject(test)
-          .ifPresentOrElse(note -> out.accept("Not run: " + note), () -> tests.add(test));
+    List<OwnTest> tests = new ArrayList<>(ofRaft(lesson));
+    for (OwnTest test : tests) {
+      earlierSubject(test).ifPresent(note -> out.accept("Warning: " + note));
     }
     List<Lesson> lessons = Lesson.in(lesson.directory().resolveSibling(""));
     int index = lessons.indexOf(lesson);
     if (index < 1 || !StudentImplementation.isInClone()) {
       return tests;
     }
+    List<String> names = tests.stream().map(OwnTest::name).toList();
     for (OwnTest earlier : ofRaft(lessons.get(index - 1))) {
       if (countsLesson1(lesson)) {
         tests.add(earlier);

@@ -60,6 +60,8 @@ public final class LastReport {
     if (CommandWords.SUBJECTS.contains(subject) || subject.matches("raft [1-8]|" + EXERCISE)) {
       write(lesson, CHECKED, subject);
       write(lesson, HINTED, subject);
+    } else if (words.isEmpty()) {
+      write(lesson, CHECKED, "");
     }
   }
 

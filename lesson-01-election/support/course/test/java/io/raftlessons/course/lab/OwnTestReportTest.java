@@ -137,9 +137,9 @@ class OwnTestReportTest {
 
     Files.copy(OwnTest.in(lesson).get(0).file(), directory.resolve("Campaign.java"));
     report.clear();
-    assertThat(tests.runAfter(List.of("raft"))).isTrue();
+    assertThat(tests.runAfter(List.of("raft"))).isFalse();
     assertThat(report)
-        .singleElement()
+        .first()
         .asString()
         .contains("earlier lesson", "'package io.raftlessons.emptypage;'");
   }

@@ -80,6 +80,13 @@ class StudentsLessonTest {
     assertThat(continued("watch", "-Dex=1.5")).isEqualTo("watch");
   }
 
+  @Test
+  void watchFollowsABareLabThatEndsBeforeItsReport() throws IOException {
+    LastReport.begin(lesson, List.of("raft", "1"));
+    LastReport.begin(lesson, List.of());
+    assertThat(continued("watch")).isEqualTo("watch");
+  }
+
   private String continued(String... typed) throws IOException {
     return String.join(" ", LastReport.applyTo(LabCommand.typed(lesson, List.of(typed))).words());
   }
