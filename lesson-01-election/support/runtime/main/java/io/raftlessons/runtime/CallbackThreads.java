@@ -39,13 +39,13 @@ final class CallbackThreads implements Executor {
    */
   private record Posted(Runnable callback, long postedAt) {}
 
-  private final String name;
-
   /**
    * A callback that keeps running for this number of checks counts as blocked even if it does not
    * sleep.
    */
-  private final int patientLooks;
+  private static final int PATIENT_LOOKS = LONG_DELAY_MILLIS / LOOK_MILLIS;
+
+  private final String name;
 
   private final ThreadPoolExecutor threads;
   private final Object lock = new Object();
@@ -73,15 +73,7 @@ final class CallbackThreads implements Executor {
   private boolean closed;
 
   CallbackThreads(String name) {
-    this(name, LONG_DELAY_MILLIS);
-  }
-
-  /**
-   * @param patienceMillis the time after which a callback that does not sleep counts as blocked
-   */
-  CallbackThreads(String name, int patienceMillis) {
     this.name = name;
-    patientLooks = patienceMillis / LOOK_MILLIS;
     threads =
         new ThreadPoolExecutor(
             0,
@@ -189,7 +181,7 @@ final class CallbackThreads implements Executor {
       boolean same = now != null && now == seen && now.progress() == progress;
       if (now == null) {
         start();
-      } else if (same && (looks >= patientLooks || now.sleeps())) {
+      } else if (same && (looks >= PATIENT_LOOKS || now.sleeps())) {
         Posted batch = now.batch();
         if (batch != null && !full) {
           waiting.addFirst(batch); // the callbacks behind the blocked one can run
