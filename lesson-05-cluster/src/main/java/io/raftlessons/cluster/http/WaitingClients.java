@@ -51,6 +51,10 @@ final class WaitingClients {
     clients.remove(socket);
   }
 
+  synchronized int size() {
+    return clients.size();
+  }
+
   /**
    * Dismisses clients if too many wait.
    *

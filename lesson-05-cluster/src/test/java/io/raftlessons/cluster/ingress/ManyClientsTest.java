@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -266,5 +267,18 @@ class ManyClientsTest {
         .allMatch(text -> text.startsWith(OK))
         .anyMatch(text -> text.contains("Connection: close"));
     await().until(() -> answer(send(withHeaders(READ, lines))).startsWith(OK));
+  }
+
+  @Test
+  void answersOfManyCallersAreNotWrittenOnTheLoop() throws IOException {
+    start(8);
+    call(GREET);
+    call(GREET);
+    assertThat(answer(send(READ))).as("both callers have ended their turns").startsWith(OK);
+    // The thread that writes a handler's first answer also registers its timer.
+    CompletableFuture<String> writer = new CompletableFuture<>();
+    http.registry.config().onMeterAdded(meter -> writer.complete(Thread.currentThread().getName()));
+    http.services().finish("hello");
+    assertThat(writer).succeedsWithin(Duration.ofSeconds(30)).asString().startsWith("ingress-");
   }
 }
