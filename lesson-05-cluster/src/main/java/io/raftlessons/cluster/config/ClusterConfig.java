@@ -250,7 +250,10 @@ public final class ClusterConfig {
     }
     // The other process would take a default for the user's choice, which has another meaning.
     for (Setting<?> setting :
-        List.of(Settings.SNAPSHOT_INTERVAL, Settings.REQUIRE_UNUSED_DESTINATION)) {
+        List.of(
+            Settings.SNAPSHOT_INTERVAL,
+            Settings.REQUIRE_UNUSED_DESTINATION,
+            Settings.MAX_ATTEMPTS)) {
       if (!isSet(setting)) {
         environment.put(setting.variable(), "");
       }

@@ -193,4 +193,11 @@ class NodeSettingsTest {
     command.parseArgs("--insecure=false");
     assertThat(SettingFlags.given(spec)).containsEntry("insecure", "false");
   }
+
+  @Test
+  void launchedNodeDoesNotTakeTheDefaultNumberOfCallsForTheUsersChoice() {
+    ClusterConfig ofNode = ConfigLoader.load(Map.of(), load().environmentOf(1));
+    assertThat(ofNode.isSet(Settings.MAX_ATTEMPTS)).isFalse();
+    assertThat(ofNode.get(Settings.MAX_ATTEMPTS)).isEqualTo(1_000);
+  }
 }
