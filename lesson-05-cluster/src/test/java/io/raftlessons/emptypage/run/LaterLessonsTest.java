@@ -221,7 +221,7 @@ class LaterLessonsTest {
   }
 
   /** An ingress that reports no outcome, and throws an exception for the key "boom". */
-  private static final class MyIngress implements Ingress {
+  private static final class MyIngressWithBugs implements Ingress {
     @Override
     public void call(Call call) {
       if (call.key().equals("boom")) {
@@ -242,7 +242,7 @@ class LaterLessonsTest {
   @Test
   void ingressThatThrowsOrNeverReportsIsNamedWithItsStage() throws Exception {
     OneThreadCluster cluster =
-        OneThreadCluster.withIngress((me, servers, outside) -> new MyIngress());
+        OneThreadCluster.withIngress((me, servers, outside) -> new MyIngressWithBugs());
     assertThat(appendAndLose(cluster, 0, 0).text()).contains("MyIngress", "./lab raft 7");
     assertThat(answer(cluster.request(0, new Request(7, 1, "PUT", "k", "v")))).isEqualTo(Answer.OK);
     Throwable failure = catchThrowable(() -> cluster.request(0, "GET", "boom", ""));

@@ -93,7 +93,8 @@ public final class Launcher {
     LessonBuild build = new LessonBuild(command.lesson());
     if (command.words().equals(List.of("test"))) {
       build.update();
-      return new LessonSuite(command.lesson(), System.out).run(command.options());
+      return new LessonSuite(command.lesson(), build.classPath(), System.out)
+          .run(command.options());
     }
     switch (command.name()) {
       case "watch":

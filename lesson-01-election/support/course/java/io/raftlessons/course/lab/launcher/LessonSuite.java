@@ -23,10 +23,12 @@ public final class LessonSuite {
   private static final int MAX_ERRORS = 25;
 
   private final Path lesson;
+  private final StudentSources sources;
   private final PrintStream out;
 
-  LessonSuite(Path lesson, PrintStream out) {
+  LessonSuite(Path lesson, List<Path> classPath, PrintStream out) {
     this.lesson = lesson;
+    sources = new StudentSources(lesson, classPath.stream().map(Path::toString).toList());
     this.out = out;
   }
 
@@ -73,7 +75,7 @@ public final class LessonSuite {
     if (all > 0 && !options.contains("-Draft.impl=mine")) {
       out.println(WHOSE_CODE);
     }
-    List<Path> own = new StudentSources(lesson).tests();
+    List<Path> own = sources.tests();
     if (!own.isEmpty()) {
       out.println(notRun(own));
     }

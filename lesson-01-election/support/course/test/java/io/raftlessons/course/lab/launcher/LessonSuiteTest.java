@@ -19,7 +19,7 @@ class LessonSuiteTest {
   private final LessonSuite suite;
 
   LessonSuiteTest(@TempDir Path lesson) {
-    suite = new LessonSuite(lesson, new PrintStream(out, true, UTF_8));
+    suite = new LessonSuite(lesson, List.of(), new PrintStream(out, true, UTF_8));
   }
 
   @Test
