@@ -118,6 +118,7 @@ class RaisedLimitsTest {
   }
 
   private String errorOf(String id) {
+    assertThat(replica.machine.output(id)).as("the output of the ended call").isPresent();
     return replica.outputOf(id).getFailure().getMessage();
   }
 }
