@@ -23,7 +23,8 @@ public final class OwnRaftFiles {
   public static final String MY_RAFT = "MyRaft.java";
 
   /** The simple names of the classes that the stages grade. */
-  public static final List<String> MAIN_CLASSES = List.of("MyRaft", "MyStore", "MyIngress", "MyArchive");
+  public static final List<String> MAIN_CLASSES =
+      List.of("MyRaft", "MyStore", "MyIngress", "MyArchive");
 
   private static final String PACKAGE = "io.raftlessons.emptypage";
 

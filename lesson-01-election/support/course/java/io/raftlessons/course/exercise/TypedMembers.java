@@ -50,17 +50,25 @@ public final class TypedMembers {
   public TypedMembers(ExerciseMethod method) throws IOException {
     StudentPart part = method.part();
     reference = load(part.solution()).orElseThrow();
-    Stream.concat(TextFile.readLines(part.base()).stream(), TextFile.readLines(part.reference()).stream())
+    Stream.concat(
+            TextFile.readLines(part.base()).stream(), TextFile.readLines(part.reference()).stream())
         .filter(line -> line.startsWith("import "))
         .forEach(line -> imports.add(line.replaceAll("^import |;$", "")));
     String contract = String.join("\n", method.contract()).replaceAll("\n *(\\* )? *", " ");
     String signature = contract.substring(contract.lastIndexOf('('));
     List<String> names = PARAMETER.matcher(signature).results().map(name -> name.group()).toList();
-    Type[] types = method(reference, method.name(), names.size()).orElseThrow().getGenericParameterTypes();
+    Type[] types =
+        method(reference, method.name(), names.size()).orElseThrow().getGenericParameterTypes();
     for (int i = 0; i < types.length; i++) {
       parameters.put(names.get(i), types[i]);
     }
-    mentions = CODE.matcher(contract).results().map(code -> code.group(1)).filter(code -> !names.contains(code)).distinct().toList();
+    mentions =
+        CODE.matcher(contract)
+            .results()
+            .map(code -> code.group(1))
+            .filter(code -> !names.contains(code))
+            .distinct()
+            .toList();
   }
 
   /** Returns a line for each field, method and constructor that the contract names. */
@@ -70,7 +78,9 @@ public final class TypedMembers {
 
   /** Returns the calls in the contract that fit no given method or constructor. */
   public List<String> unknownCalls() {
-    return mentions.stream().filter(code -> code.endsWith(")") && declaration(code).isEmpty()).toList();
+    return mentions.stream()
+        .filter(code -> code.endsWith(")") && declaration(code).isEmpty())
+        .toList();
   }
 
   private Optional<String> declaration(String code) {
@@ -79,7 +89,9 @@ public final class TypedMembers {
     }
     return typeNamed(name(code.substring(NEW.length()))).stream()
         .flatMap(type -> Stream.of(type.getDeclaredConstructors()))
-        .filter(constructor -> isGiven(constructor) && constructor.getParameterCount() == arguments(code).size())
+        .filter(
+            constructor ->
+                isGiven(constructor) && constructor.getParameterCount() == arguments(code).size())
         .findFirst()
         .map(constructor -> withTypes(code, constructor, constructor.getDeclaringClass()));
   }
@@ -103,7 +115,10 @@ public final class TypedMembers {
       return field(erasure(owner), code).map(field -> new Typed(field.getGenericType(), code));
     }
     return method(erasure(owner), name(code), arguments(code).size())
-        .map(method -> new Typed(actual(method.getGenericReturnType(), owner), withTypes(code, method, owner)));
+        .map(
+            method ->
+                new Typed(
+                    actual(method.getGenericReturnType(), owner), withTypes(code, method, owner)));
   }
 
   private static String withTypes(String call, Executable target, Type owner) {
@@ -143,7 +158,8 @@ public final class TypedMembers {
   }
 
   private static Stream<Class<?>> withSupertypes(Class<?> type) {
-    Stream<Class<?>> parents = Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()));
+    Stream<Class<?>> parents =
+        Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()));
     return Stream.concat(Stream.of(type), parents.flatMap(TypedMembers::withSupertypes));
   }
 
@@ -158,13 +174,18 @@ public final class TypedMembers {
 
   private static Optional<Class<?>> load(String canonicalName) {
     String binaryName = canonicalName.replaceAll("(\\p{Lu}\\w*)\\.", "$1\\$");
-    return ReflectionSupport.tryToLoadClass(binaryName, TypedMembers.class.getClassLoader()).toOptional();
+    return ReflectionSupport.tryToLoadClass(binaryName, TypedMembers.class.getClassLoader())
+        .toOptional();
   }
 
   /** Replaces a type variable, such as the V of a map, with the owner's argument of that name. */
   private static Type actual(Type type, Type owner) {
     if (type instanceof TypeVariable<?> variable && owner instanceof ParameterizedType generic) {
-      int index = Stream.of(erasure(owner).getTypeParameters()).map(TypeVariable::getName).toList().indexOf(variable.getName());
+      int index =
+          Stream.of(erasure(owner).getTypeParameters())
+              .map(TypeVariable::getName)
+              .toList()
+              .indexOf(variable.getName());
       return index < 0 ? type : generic.getActualTypeArguments()[index];
     }
     return type;
