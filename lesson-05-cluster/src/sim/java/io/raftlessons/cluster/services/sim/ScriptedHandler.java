@@ -38,8 +38,10 @@ final class ScriptedHandler {
 
   private final LongSupplier clockMillis;
   private final RunLimits limits;
+  private final LimitFailures failures;
 
-  ScriptedHandler(LongSupplier clockMillis, RunLimits limits) {
+  ScriptedHandler(LongSupplier clockMillis, RunLimits limits, LimitFailures failures) {
+    this.failures = failures;
     this.limits = limits;
     this.clockMillis = clockMillis;
   }
@@ -132,8 +134,8 @@ final class ScriptedHandler {
 
   private String scratch(Step step, HandlerContext context) {
     String left = context.get(SCRATCH);
-    // A full journal can end a call before that call has cleared its value.
-    if (!limits.hasTinyEarlierLimits()) {
+    // A limit can end a call before that call has cleared its value.
+    if (!failures.mayHaveSkipped(left)) {
       demandEqual(step, "", left);
     }
     context.set(SCRATCH, step.name());

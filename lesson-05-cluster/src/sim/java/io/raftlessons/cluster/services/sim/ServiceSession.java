@@ -49,6 +49,8 @@ final class ServiceSession implements HandlerContext.Attempt {
 
     RunLimits limits();
 
+    LimitFailures failures();
+
     /** Returns a value that no other closure returns. */
     String unique();
 
@@ -145,7 +147,8 @@ final class ServiceSession implements HandlerContext.Attempt {
     try {
       InputCommand input = InputCommand.parseFrom(journal.commands.get(0).content());
       Program program = Program.parse(input.getValue().getContent());
-      ScriptedHandler handler = new ScriptedHandler(process::clockMillis, process.limits());
+      ScriptedHandler handler =
+          new ScriptedHandler(process::clockMillis, process.limits(), process.failures());
       return path.contains("/" + ScriptedHandler.WORKFLOW + "/")
           ? handler.runAsWorkflow(program, context)
           : handler.run(program, context);

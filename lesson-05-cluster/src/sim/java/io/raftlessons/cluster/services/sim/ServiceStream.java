@@ -237,6 +237,11 @@ final class ServiceStream {
     }
 
     @Override
+    public LimitFailures failures() {
+      return services.failures();
+    }
+
+    @Override
     public RunLimits limits() {
       return services.limits();
     }

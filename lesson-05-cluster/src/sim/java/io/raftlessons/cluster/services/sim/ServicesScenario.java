@@ -143,8 +143,8 @@ public final class ServicesScenario implements Scenario {
       List<Check> all = new ArrayList<>();
       world = new SimWorld(seed, ids, this::start, all);
       logs = new LogChecks(world.reach(), false);
-      services = new SimulatedServices(world, random.split(), limits);
       failures = new LimitFailures(limits, world.reach());
+      services = new SimulatedServices(world, random.split(), limits, failures);
       late = new LateMessages(world, random.split(), servers);
       for (Place place : Place.all(partitions)) {
         checks.add(new ServiceChecks(place, world.reach(), late, acceptance, failures, limits));

@@ -33,6 +33,11 @@ public class ServicesSimulationTest extends SimulationSuite {
     runPinnedSeed(17_000_006, "long input: abandoned");
   }
 
+  @Test
+  void callThatFullJournalsEndMayLeaveItsValueBehind() {
+    runPinnedSeed(17_000_578, "full: call fails at the limit of the journals");
+  }
+
   @Override
   protected String module() {
     return "lesson-05-cluster";
