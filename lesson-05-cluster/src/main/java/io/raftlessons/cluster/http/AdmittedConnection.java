@@ -38,7 +38,7 @@ final class AdmittedConnection extends TimedConnection {
   private long reservedForHead;
 
   /** The bytes reserved for a request that has given up its turn; otherwise 0. */
-  private long reservedForBody;
+  private long reservedForRequest;
 
   AdmittedConnection(
       HttpConfiguration http,
@@ -91,9 +91,9 @@ final class AdmittedConnection extends TimedConnection {
   public void onClose(Throwable cause) {
     turns.forget(this);
     synchronized (this) {
-      buffers.release(reservedForHead + reservedForBody);
+      buffers.release(reservedForHead + reservedForRequest);
       reservedForHead = 0;
-      reservedForBody = 0;
+      reservedForRequest = 0;
     }
     super.onClose(cause);
   }
@@ -106,8 +106,8 @@ final class AdmittedConnection extends TimedConnection {
   /** Ends the turn, and closes the connection if there is no room for the buffers of its head. */
   void endTurn() {
     synchronized (this) {
-      buffers.release(reservedForBody);
-      reservedForBody = 0;
+      buffers.release(reservedForRequest);
+      reservedForRequest = 0;
     }
     if (!reserveHead()) {
       getEndPoint().close();
@@ -115,17 +115,22 @@ final class AdmittedConnection extends TimedConnection {
     turns.end(this);
   }
 
-  /** Exchanges the turn for a reservation if the body is incomplete, so that others can proceed. */
-  void yieldTurnInBody() {
-    if (getParser().inContentState() && !buffers.isShort() && reserveBody()) {
+  /** Exchanges the turn for a reservation if the request is incomplete, so others can proceed. */
+  void yieldTurnIfIncomplete() {
+    boolean inHead = isInHead();
+    // Only a complete head has its own reservation. A field has at least three bytes.
+    long head = inHead ? (long) (HEAD_COST + FIELD_BYTES / 3) * getParser().getHeaderLength() : 0;
+    if ((inHead || getParser().inContentState())
+        && !buffers.isShort()
+        && reserveRequest(ClientBudget.TURN_BYTES + head)) {
       turns.end(this);
     }
   }
 
-  private synchronized boolean reserveBody() {
-    boolean fits = getEndPoint().isOpen() && buffers.reserve(ClientBudget.TURN_BYTES);
+  private synchronized boolean reserveRequest(long bytes) {
+    boolean fits = getEndPoint().isOpen() && buffers.reserve(bytes);
     if (fits) {
-      reservedForBody += ClientBudget.TURN_BYTES;
+      reservedForRequest += bytes;
     }
     return fits;
   }

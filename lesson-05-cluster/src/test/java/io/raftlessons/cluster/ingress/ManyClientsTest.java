@@ -232,6 +232,17 @@ class ManyClientsTest {
   }
 
   @Test
+  void headThatPausesLetsOtherRequestsPass() throws IOException {
+    start(8);
+    Socket paused = send(READ + READ.substring(0, 30));
+    assertThat(answer(paused)).startsWith(OK);
+    // The first of these requests may overtake the paused head, but the second cannot.
+    assertThat(answer(send(READ))).startsWith(OK);
+    assertThat(answer(send(READ))).startsWith(OK);
+    assertThat(answer(send(paused, READ.substring(30)))).startsWith(OK);
+  }
+
+  @Test
   void longTokenReachesTheHandlerAndARefusalNamesTheLimits() throws IOException {
     start(8);
     call(withHeaders(GREET, token(32_000)));
