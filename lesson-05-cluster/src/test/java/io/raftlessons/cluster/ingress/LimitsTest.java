@@ -178,12 +178,8 @@ class LimitsTest {
     try (IngressFixture http = new IngressFixture(2, 64, IngressFixture.DEADLINE)) {
       byte[] request =
           "GET /Counter/k/get HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
-      List<Socket> connections = new ArrayList<>();
-      for (int i = 0; i < 2; i++) {
-        connections.add(http.connect());
-        connections.get(i).getOutputStream().write(request);
-        assertThat(connections.get(i).getInputStream().read()).isEqualTo('H');
-      }
+      // These clients send nothing, because an answer at the limit would close its connection.
+      List<Socket> connections = List.of(http.connect(), http.connect());
       try (Socket third = http.connect()) {
         third.getOutputStream().write(request);
         third.setSoTimeout(300);
