@@ -85,6 +85,11 @@ public record AttemptOptions(
         maxStreams);
   }
 
+  /** Returns the most attempts of one deployment that both limits allow. */
+  public int reachableAttempts() {
+    return Math.min(maxAttempts, StreamShares.mostOfOne(maxStreams));
+  }
+
   public AttemptOptions withMaxStreams(int max) {
     return new AttemptOptions(
         inactivity,

@@ -21,6 +21,11 @@ final class StreamShares {
     this.limit = limit;
   }
 
+  /** Returns the most streams that a deployment gets if no other one has any. */
+  static int mostOfOne(int limit) {
+    return limit - (int) (limit / (HELD_PER_FREE + 1));
+  }
+
   int limit() {
     return limit;
   }

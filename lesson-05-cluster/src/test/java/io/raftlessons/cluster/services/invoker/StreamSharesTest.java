@@ -42,6 +42,14 @@ class StreamSharesTest {
   }
 
   @Test
+  void optionsKnowHowManyAttemptsOneDeploymentGets() {
+    AttemptOptions options = AttemptOptions.DEFAULTS.withMaxStreams(25);
+
+    assertThat(start("dp_1", 30)).hasSize(options.reachableAttempts());
+    assertThat(options.withMaxAttempts(7).reachableAttempts()).isEqualTo(7);
+  }
+
+  @Test
   void busyDeploymentsShareTheLimitAndEachOneRuns() {
     List<Ticket> first = start("dp_1", 30);
     assertThat(first).hasSize(20);
