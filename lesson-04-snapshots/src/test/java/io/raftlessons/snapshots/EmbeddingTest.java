@@ -130,15 +130,26 @@ class EmbeddingTest {
 
   @Test
   @Timeout(300)
+  void notesTakeAnySingleWordForNew() throws IOException, InterruptedException {
+    compile("../docs/embedding/src/main/java/Notes.java");
+    int port = freePort();
+    start("s1", "Notes", "s1", "" + port, "--bootstrap");
+
+    call(port, "PUT", "/notes/a", "alone");
+    assertThat(call(port, "GET", "/notes/a", "")).isEqualTo("alone\n");
+  }
+
+  @Test
+  @Timeout(300)
   void notesWithOneListFormAGroupAndRefuseBadInput() throws IOException, InterruptedException {
     compile("../docs/embedding/src/main/java/Notes.java");
     int port = freePort();
     int otherPort = freePort();
-    assertThat(start("s1", "Notes", "s1", "" + port, "s1:" + port).waitFor()).isNotZero();
-    assertThat(directory.resolve("s1.log")).content().contains("as ID=HOST:PORT");
-
     String s1 = "s1=127.0.0.1:" + port;
     String s2 = "s2=127.0.0.1:" + otherPort;
+    assertThat(start("s1", "Notes", "s1", "" + port, "s1:" + port, s2).waitFor()).isNotZero();
+    assertThat(directory.resolve("s1.log")).content().contains("as ID=HOST:PORT");
+
     start("s1", "Notes", "s1", "" + port, s1, s2);
     start("s2", "Notes", "s2", "" + otherPort, s1, s2);
     call(port, "PUT", "/notes/a", "short");
