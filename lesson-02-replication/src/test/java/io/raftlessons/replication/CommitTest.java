@@ -258,7 +258,7 @@ class CommitTest {
     HarmlessFailure.throwIf(
         thrown != null || match != 2,
         "s2 acknowledged entry 2, and then entry 4, which the leader does not have.\n"
-            + "The leader should ignore this answer, but "
+            + "No correct follower sends such an answer. The leader should ignore it, but "
             + (match != 2 ? "the matchIndex of s2 is " + match : "it threw " + thrown)
             + ".");
   }
