@@ -120,17 +120,19 @@ final class AdmittedConnection extends TimedConnection {
     boolean inHead = isInHead();
     // Only a complete head has its own reservation. A field has at least three bytes.
     long head = inHead ? (long) (HEAD_COST + FIELD_BYTES / 3) * getParser().getHeaderLength() : 0;
-    if ((inHead || getParser().inContentState())
+    if ((isInHandshake() || inHead || getParser().inContentState())
         && !buffers.isShort()
         && reserveRequest(ClientBudget.TURN_BYTES + head)) {
       turns.end(this);
     }
   }
 
+  /** Raises the reservation to this size. A head takes a new turn for each of its pieces. */
   private synchronized boolean reserveRequest(long bytes) {
-    boolean fits = getEndPoint().isOpen() && buffers.reserve(bytes);
+    long missing = Math.max(0, bytes - reservedForRequest);
+    boolean fits = getEndPoint().isOpen() && buffers.reserve(missing);
     if (fits) {
-      reservedForRequest += bytes;
+      reservedForRequest += missing;
     }
     return fits;
   }

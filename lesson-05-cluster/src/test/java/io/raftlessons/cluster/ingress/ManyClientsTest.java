@@ -16,13 +16,17 @@ import io.raftlessons.runtime.CapturedLog;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -240,6 +244,37 @@ class ManyClientsTest {
     assertThat(answer(send(READ))).startsWith(OK);
     assertThat(answer(send(READ))).startsWith(OK);
     assertThat(answer(send(paused, READ.substring(30)))).startsWith(OK);
+  }
+
+  /** Three reservations for this head would fill half of the share, which ends all yielding. */
+  @Test
+  void headThatPausesOftenReservesItsHeapOnce() throws IOException {
+    start(8);
+    Socket paused = send(READ.strip() + "\r\n" + token(30_000));
+    Socket other = send(READ);
+    assertThat(answer(other)).startsWith(OK);
+    for (int line = 0; line < 4; line++) {
+      assertThat(answer(send(other, READ))).startsWith(OK);
+      assertThat(answer(send(other, READ))).startsWith(OK);
+      send(paused, "a: b\r\n");
+    }
+    assertThat(answer(send(paused, "\r\n"))).startsWith(OK);
+  }
+
+  /** Without TLS, the ingress refuses the greeting at once. */
+  @Test
+  void handshakeThatPausesLetsOtherRequestsPass() throws IOException, NoSuchAlgorithmException {
+    start(8);
+    SSLEngine engine = SSLContext.getDefault().createSSLEngine();
+    engine.setUseClientMode(true);
+    ByteBuffer hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
+    engine.wrap(ByteBuffer.allocate(0), hello);
+    Socket paused = sockets.register(http.connect());
+    paused.getOutputStream().write(hello.array(), 0, hello.position());
+    assertThat(paused.getInputStream().read()).isNotNegative();
+
+    assertThat(answer(send(READ))).startsWith(OK);
+    assertThat(log.warnings()).noneMatch(line -> line.contains("requests wait for seconds"));
   }
 
   @Test
