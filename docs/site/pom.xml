@@ -219,6 +219,9 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <workingDirectory>${site.directory}</workingDirectory>
+          <systemPropertyVariables>
+            <raft.module>lesson-05-cluster</raft.module>
+          </systemPropertyVariables>
           <!--
             The tests use a fixed language, as Main and the programs in a browser do. Playwright needs it too:
             in Turkish, it misspells its own options.
