@@ -204,7 +204,9 @@ public final class ServicesScenario implements Scenario {
           host.id(),
           node.log(),
           node.raft().latestSnapshot().map(SnapshotMeta::getIndex).orElse(0L));
-      if (oldRulesUntil > 0) {
+      // Until its version is stored, a cluster has the rules of version 0.4. Those forget a call
+      // with its output, so they promise a single run only if no output is evicted.
+      if (oldRulesUntil > 0 || limits.evictsOutputs()) {
         node.capacity().use(oldRules);
       }
       node.version()

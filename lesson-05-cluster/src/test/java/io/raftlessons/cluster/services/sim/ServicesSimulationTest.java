@@ -38,6 +38,12 @@ public class ServicesSimulationTest extends SimulationSuite {
     runPinnedSeed(17_000_578, "full: call fails at the limit of the journals");
   }
 
+  @Test
+  void firstCallsRunOnceAlthoughOutputsAreEvicted() {
+    runPinnedSeed(17_000_450, "upgrade with calls");
+    runPinnedSeed(17_001_350, "steps that have added");
+  }
+
   @Override
   protected String module() {
     return "lesson-05-cluster";
