@@ -204,10 +204,12 @@ public final class ServicesScenario implements Scenario {
           host.id(),
           node.log(),
           node.raft().latestSnapshot().map(SnapshotMeta::getIndex).orElse(0L));
-      // Until its version is stored, a cluster has the rules of version 0.4. Those forget a call
-      // with its output, so they promise a single run only if no output is evicted.
-      if (oldRulesUntil > 0 || limits.evictsOutputs()) {
+      if (oldRulesUntil > 0) {
         node.capacity().use(oldRules);
+      } else if (limits.evictsOutputs()) {
+        // Until its version is stored, a cluster has the rules of version 0.4. Those forget a call
+        // with its output, so they promise a single run only if no output is evicted.
+        node.capacity().use(RuleLevel.LATEST);
       }
       node.version()
           .raiseUnless(
