@@ -189,6 +189,13 @@ final class ServiceClients {
       requestsWithId = 0;
     }
 
+    /** Drops the id of a discarded input, as the ingress does. That id may have an output. */
+    void renewIdIfSpent(@Nullable Throwable failure) {
+      if (requestsWithId == 1 && String.valueOf(failure).contains("has discarded the input")) {
+        renewId();
+      }
+    }
+
     void accepted(ServiceReply reply) {
       id = reply.getId();
       try {
@@ -330,7 +337,9 @@ final class ServiceClients {
           }
           call.requestsWithId++;
           call.requestsInDoubt++;
-          return server.call(command(call, idempotencyKey, notBefore), TIMEOUT, call::accepted);
+          return server
+              .call(command(call, idempotencyKey, notBefore), TIMEOUT, call::accepted)
+              .whenComplete((output, failure) -> call.renewIdIfSpent(failure));
         },
         output -> {
           call.answered(output.command());

@@ -30,7 +30,7 @@ public class ServicesSimulationTest extends SimulationSuite {
 
   @Test
   void retryRunsAfterAnInputOfEarlierRulesHasTimedOut() {
-    runPinnedSeed(17_000_006, "long input: abandoned");
+    runPinnedSeed(17_002_454, "client got status 503");
   }
 
   @Test
