@@ -221,6 +221,7 @@ final class Attempts {
           fail(invocation, 500, error, Optional.empty());
         } else {
           invocations.suspend(invocation, awaited, knownEntries);
+          invocations.tickets().leaveQueueIfSuspended(invocation.id());
         }
       }
       case MessageType.ERROR -> {

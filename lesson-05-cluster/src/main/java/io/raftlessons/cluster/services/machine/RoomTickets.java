@@ -51,6 +51,20 @@ final class RoomTickets {
     }
   }
 
+  /**
+   * Takes the ticket from a refused invocation that has suspended without a new entry. No attempt
+   * would use that ticket, so the invocations behind it would never get their turn.
+   */
+  void leaveQueueIfSuspended(String id) {
+    Invocation invocation = invocations.running(id);
+    if (invocation.status() == InvocationState.Status.SUSPENDED
+        && invocation.waitsForRoom()
+        && invocations.rules().has(Rule.SUSPENSION_ENDS_WAIT_FOR_ROOM)) {
+      table.put(invocation.with(InvocationState.Builder::clearTicket));
+      wakeFirstInQueue();
+    }
+  }
+
   /** Lets the invocation that may use the reserve try again at once. */
   void wakeFirstInQueue() {
     invocations.wake(table.journals().firstInQueue());

@@ -429,6 +429,29 @@ class JournalRoomTest {
     assertThat(retry(sender, signal)).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({"V0_9, false", "V0_17, true"})
+  void refusedCallThatSuspendsPassesItsTurnOnFrom017(RuleLevel level, boolean passesTurn) {
+    level.writeTo(cluster.room.clear().setRetention(600_000));
+    String first = cluster.invoke("Counter/one/get", "", "").getId();
+    String second = cluster.invoke("Counter/one/get", "", "").getId();
+    String largest = cluster.invoke("Counter/one/get", "", "").getId();
+    cluster.says(largest, run(1), ServiceMessages.proposal(1, "x".repeat(JOURNALS * 6 / 5)));
+    Frame needsReserve = ServiceMessages.proposal(1, "x".repeat(JOURNALS / 5));
+    for (String id : List.of(first, second)) {
+      assertThat(cluster.says(id, run(1), needsReserve).getText())
+          .contains("have reached the limit");
+    }
+
+    Frame wait =
+        Frame.of(MessageType.SUSPENSION, Suspension.newBuilder().addWaitingSignals(99).build());
+    assertThat(retry(second, needsReserve)).contains("have reached the limit");
+    assertThat(cluster.says(first, wait).getText()).isEmpty();
+
+    assertThat(cluster.invocation(second).canRun(cluster.time)).as("woken").isEqualTo(passesTurn);
+    assertThat(retry(second, needsReserve).isEmpty()).as("the step fits").isEqualTo(passesTurn);
+  }
+
   /** Sends a step after the retry delay, and returns the text of the refusal, or "". */
   private String retry(String id, Frame step) {
     cluster.time += 1_000;

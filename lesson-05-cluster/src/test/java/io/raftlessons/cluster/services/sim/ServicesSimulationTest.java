@@ -39,6 +39,11 @@ public class ServicesSimulationTest extends SimulationSuite {
   }
 
   @Test
+  void calleeEndsAlthoughItsCallerHasSuspendedAfterARefusal() {
+    runPinnedSeed(17_005_466, "full: handler waits for room");
+  }
+
+  @Test
   void firstCallsRunOnceAlthoughOutputsAreEvicted() {
     runPinnedSeed(17_000_450, "upgrade with calls");
     runPinnedSeed(17_001_350, "steps that have added");
