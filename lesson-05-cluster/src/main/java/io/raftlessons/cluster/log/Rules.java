@@ -121,7 +121,7 @@ public final class Rules {
     /** The timeout of a long input frees the key that the input took below rule level 0.8. */
     INPUT_TIMEOUT_FREES_KEY(RuleLevel.V0_17),
 
-    /** A call that has lacked room stops waiting for room when it suspends. */
+    /** A call that waits for memory in full journals leaves the queue when it suspends. */
     SUSPENSION_ENDS_WAIT_FOR_ROOM(RuleLevel.V0_17),
     ;
 

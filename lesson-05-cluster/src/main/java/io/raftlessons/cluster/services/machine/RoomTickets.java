@@ -52,8 +52,8 @@ final class RoomTickets {
   }
 
   /**
-   * Takes the ticket from a refused invocation that has suspended without a new entry. No attempt
-   * would use that ticket, so the invocations behind it would never get their turn.
+   * Removes an invocation from the queue for journal memory if it has suspended while waiting. A
+   * suspended invocation does not retry, so it would block the invocations behind it in the queue.
    */
   void leaveQueueIfSuspended(String id) {
     Invocation invocation = invocations.running(id);
