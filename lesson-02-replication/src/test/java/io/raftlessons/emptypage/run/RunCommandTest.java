@@ -119,6 +119,39 @@ class RunCommandTest {
   }
 
   @Test
+  void startOfAMajorityWaitsUntilItsServersAreConnected() throws Exception {
+    String server =
+        """
+        package io.raftlessons.emptypage.run;
+        public class ServerProcess {
+          public static void main(String[] args) {
+            System.out.println("ready 1");
+            var orders = new java.util.Scanner(System.in);
+            while (orders.hasNextLine()) {
+              if (orders.nextLine().matches("started s[^" + args[2] + "]")) {
+                System.out.println("entry has reached its peer");
+                System.out.println("connected");
+              }
+            }
+          }
+        }
+        """;
+    String name = ServerProcess.class.getName();
+    Path file = root.resolve(name.replace('.', '/') + ".class");
+    Files.createDirectories(file.resolveSibling(""));
+    try (MutantCompiler compiler = new MutantCompiler()) {
+      var classes =
+          compiler.compile(Map.of("ServerProcess.java", server), IllegalStateException::new);
+      Files.write(file, classes.get(name));
+    }
+    try (LocalCluster cluster = new LocalCluster(program, root.toString(), data, 0, out)) {
+      cluster.start(List.of("s0"));
+      cluster.start(List.of("s1"));
+      assertThat(printed.toString(UTF_8)).contains("s0 has reached", "s1 has reached");
+    }
+  }
+
+  @Test
   void allBusyPortsAreReportedAtOnce() throws IOException {
     int first =
         IntStream.generate(FreePorts::next)

@@ -103,8 +103,9 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   /**
-   * Starts the servers that do not run, and waits until each one is ready or has stopped. Skips a
-   * server that has lost its directory, and says so.
+   * Starts the servers that do not run, and waits until each one is ready or has stopped. If a
+   * majority runs, also waits until the servers have reached each other. Skips a server that has
+   * lost its directory, and says so.
    *
    * @throws UsageException if a port is in use
    */
@@ -131,6 +132,10 @@ public final class LocalCluster implements AutoCloseable {
           () -> onExit(server));
     }
     await(START_TIMEOUT, () -> running.values().stream().allMatch(each -> each.httpPort != 0));
+    if (hasMajority()) {
+      // On a slow machine, connecting would use up the whole timeout of the next request.
+      awaitConnections();
+    }
   }
 
   private int httpPort(String name) {

@@ -62,7 +62,10 @@ public final class ServerProcess {
   /** The limit of a request in lesson 5. The ingress answers earlier, unless its ticks are late. */
   private static final Duration INGRESS_TIMEOUT = Duration.ofSeconds(8);
 
-  /** The longest time for which Raft's first tick waits for a peer that does not answer. */
+  /**
+   * The time for which Raft's first tick waits for a peer that does not answer. The duration of
+   * this server's start is added, because a machine that starts slowly also connects slowly.
+   */
   private static final long CONNECT_NANOS = SECONDS.toNanos(10);
 
   /** The logger that prints a stack trace for each open call of a killed peer. */
@@ -72,6 +75,7 @@ public final class ServerProcess {
   private final Program program;
   private final Class<?> raft;
   private final PrintStream reports;
+  private final long createdAt = System.nanoTime();
 
   private final MainLoop<LabServer> loop = new MainLoop<>(Duration.ofMillis(TickPace.TICK_MILLIS));
 
@@ -154,8 +158,9 @@ public final class ServerProcess {
             () -> slowdown);
     LabServer server = new LabServer(program, classes, me, environment);
     reports.println("ready " + http.port());
-    long start = System.nanoTime();
-    loop.run(server, () -> tick(server, start), () -> flush(server));
+    long readyAt = System.nanoTime();
+    long connectDeadline = readyAt + CONNECT_NANOS + (readyAt - createdAt);
+    loop.run(server, () -> tick(server, connectDeadline), () -> flush(server));
   }
 
   private void receive(Packet packet, LabServer server) {
@@ -198,12 +203,12 @@ public final class ServerProcess {
     }
   }
 
-  private void tick(LabServer server, long start) {
+  private void tick(LabServer server, long connectDeadline) {
     for (String line = orders.poll(); line != null; line = orders.poll()) {
       obey(line.split(" ", 2), server);
     }
     // A server that ticks before it can hear the leader would campaign, and depose the leader.
-    if (!connected && (pings.isConnected() || System.nanoTime() - start > CONNECT_NANOS)) {
+    if (!connected && (pings.isConnected() || System.nanoTime() - connectDeadline > 0)) {
       connected = true;
       reports.println("connected");
     }
