@@ -41,11 +41,11 @@ public final class Submissions {
   /** Asks for the story of a wrong design. An open step would hide the moves of the checker. */
   private static final String STORY = "story ";
 
-  /** A quick comparison grades the whole lesson for one in this many known bugs. */
-  private static final int BUGS_PER_LONG_RUN = 13;
+  /** A quick comparison takes one in this many known bugs. */
+  private static final int BUGS_PER_SAMPLE = 3;
 
   /** A quick comparison takes one in this many designs for "your own Raft". */
-  private static final int DESIGNS_PER_SAMPLE = 6;
+  private static final int DESIGNS_PER_SAMPLE = 18;
 
   /** Whether to take all submissions with all tests, and not a sample that is graded quickly. */
   private final boolean all;
@@ -71,10 +71,10 @@ public final class Submissions {
           new Submission("empty " + id, files.withEmpty(exercise), id + NO_LONG_RUNS, false));
     }
     List<Bug> bugs = files.bugs();
-    for (int i = 0; i < bugs.size(); i++) {
+    for (int i = 0; i < bugs.size(); i += all ? 1 : BUGS_PER_SAMPLE) {
       Bug bug = bugs.get(i);
       Set<String> exercises = files.changedBy(bug);
-      boolean whole = all || exercises.size() > 1 || i % BUGS_PER_LONG_RUN == 0;
+      boolean whole = all || exercises.size() > 1 || i == 0;
       String arguments = whole ? FEW_SEEDS : exercises.iterator().next() + NO_LONG_RUNS;
       chosen.add(new Submission("bug " + bug.id(), files.with(bug), arguments, false));
     }
@@ -127,7 +127,7 @@ public final class Submissions {
     List<Variant> variants = Variant.of(lesson);
     List<Variant> wrong = variants.stream().filter(each -> each.failedStage() != 0).toList();
     // Equal stories show that both have made the same moves, and a right design takes longer.
-    for (Variant variant : all ? variants : List.of(wrong.get(0), wrong.get(wrong.size() / 2))) {
+    for (Variant variant : all ? variants : List.of(wrong.get(0))) {
       boolean right = variant.failedStage() == 0;
       String stage = right ? "" : STORY + variant.failedStage();
       chosen.add(new Submission(variant.name(), variant.studentFiles(), stage, right));
@@ -137,12 +137,13 @@ public final class Submissions {
       Map<String, String> before = Map.of("MyRaft.java", ours(lesson.previous(), "Raft"));
       StartingFiles.of(lesson, before)
           .forEach((name, text) -> started.put(lesson.packagePath() + "/" + name, text));
-      chosen.add(new Submission("starter", started, "", false));
+      String stages = all ? "" : Integer.toString(lesson.goals().get(0).number());
+      chosen.add(new Submission("starter", started, stages, false));
       for (Path directory :
           list(WRITTEN.resolve("raft-" + lesson.name().toLowerCase(Locale.ROOT)))) {
         Map<String, String> texts = new TreeMap<>(started);
         texts.putAll(read(directory));
-        chosen.add(written(directory, texts, all ? "" : "" + lesson.goals().get(0).number()));
+        chosen.add(written(directory, texts, stages));
       }
     }
     return chosen;
