@@ -16,8 +16,13 @@ import java.util.Optional;
  * A browser for tests: an installed one, or, if there is none, the one that Playwright downloads.
  */
 public record Chromium(Playwright playwright, Browser browser) implements AutoCloseable {
+  /** The shell comes first, because a full browser takes seconds to build each test's window. */
   private static final List<String> INSTALLED =
-      List.of("/usr/bin/chromium", "/usr/bin/chromium-browser", "/usr/bin/google-chrome");
+      List.of(
+          "/usr/bin/chromium-headless-shell",
+          "/usr/bin/chromium",
+          "/usr/bin/chromium-browser",
+          "/usr/bin/google-chrome");
 
   public static Chromium start() {
     Optional<String> installed =
