@@ -170,7 +170,8 @@ public final class MutantCompiler implements AutoCloseable {
                 null,
                 null,
                 message -> {},
-                List.of("-proc:none"),
+                // Without an empty path, javac opens every library to search for plugins.
+                List.of("-proc:none", "-processorpath", ""),
                 null,
                 List.of(new Source(file, text)));
   }

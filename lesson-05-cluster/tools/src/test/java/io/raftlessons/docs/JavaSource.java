@@ -66,8 +66,8 @@ final class JavaSource {
             return text;
           }
         };
-    JavacTask task =
-        (JavacTask) COMPILER.getTask(null, FILES, null, List.of("-proc:none"), null, List.of(file));
+    List<String> options = List.of("-proc:none", "-processorpath", "");
+    JavacTask task = (JavacTask) COMPILER.getTask(null, FILES, null, options, null, List.of(file));
     SourcePositions positions = Trees.instance(task).getSourcePositions();
     for (CompilationUnitTree unit : task.parse()) {
       unit.accept(source.new Members(unit, positions), "");
