@@ -113,7 +113,7 @@ class ByHandTest {
     if (hasOwnClasses) {
       // The archive does not fit a class path with another beginning.
       classPath = data.resolve("own") + File.pathSeparator + classPath;
-      builder.command().add("-XX:TieredStopAtLevel=1");
+      builder.command().addAll(NodeArchive.FAST);
     } else {
       builder.command().addAll(archive.options());
     }
