@@ -16,7 +16,10 @@ import java.util.Optional;
  * A browser for tests: an installed one, or, if there is none, the one that Playwright downloads.
  */
 public record Chromium(Playwright playwright, Browser browser) implements AutoCloseable {
-  /** The shell comes first, because a full browser takes seconds to build each test's window. */
+  /**
+   * The headless shell comes first, because a full browser takes seconds to build each test's
+   * window.
+   */
   private static final List<String> INSTALLED =
       List.of(
           "/usr/bin/chromium-headless-shell",

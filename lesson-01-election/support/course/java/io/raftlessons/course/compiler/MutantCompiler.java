@@ -170,7 +170,7 @@ public final class MutantCompiler implements AutoCloseable {
                 null,
                 null,
                 message -> {},
-                // Without an empty path, javac opens every library to search for plugins.
+                // The empty processor path keeps javac from searching every library for plugins.
                 List.of("-proc:none", "-processorpath", ""),
                 null,
                 List.of(new Source(file, text)));

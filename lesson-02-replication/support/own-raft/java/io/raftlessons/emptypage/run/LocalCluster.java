@@ -104,8 +104,8 @@ public final class LocalCluster implements AutoCloseable {
 
   /**
    * Starts the servers that do not run, and waits until each one is ready or has stopped. If a
-   * majority runs, also waits until the servers have reached each other or have given up. Skips a
-   * server that has lost its directory, and says so.
+   * majority runs, also waits until the servers have reached each other or a timeout has passed.
+   * Skips a server that has lost its directory, and says so.
    *
    * @throws UsageException if a port is in use
    */

@@ -66,6 +66,7 @@ final class JavaSource {
             return text;
           }
         };
+    // The empty processor path keeps javac from searching every library for plugins.
     List<String> options = List.of("-proc:none", "-processorpath", "");
     JavacTask task = (JavacTask) COMPILER.getTask(null, FILES, null, options, null, List.of(file));
     SourcePositions positions = Trees.instance(task).getSourcePositions();
