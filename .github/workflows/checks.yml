@@ -78,7 +78,7 @@ jobs:
       - name: Build the image
         run: |
           (cd ../.. && ./mvnw -Pimage package -DskipTests)
-          docker load --input ../target/raft-lessons-0.17.0-image.tar
+          docker load --input ../target/raft-lessons-0.18.0-image.tar
       - name: Start the cluster
         run: |
           ../cluster certs certs
