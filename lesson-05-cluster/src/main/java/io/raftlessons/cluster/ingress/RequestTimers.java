@@ -12,10 +12,17 @@ import java.util.stream.LongStream;
 
 /**
  * The metric {@code raft.ingress.requests}, by service, handler and status. Keys and unknown paths
- * are not used as labels, because their number is unlimited. Thread-safe.
+ * are not used as labels, because their number is unlimited.
+ *
+ * <p>A registered handler chooses its own status and duration, which must raise no alert about the
+ * cluster. So the label {@code waited_for} marks the requests that have waited for a handler, and
+ * {@code raft.ingress.acceptance} measures the cluster's part of their time. Thread-safe.
  */
 final class RequestTimers {
-  /** Number of timers of registered handlers. Further ones count as {@link HandlerName#OTHER}. */
+  /**
+   * Number of pairs of a registered handler and a status. Further ones count as {@link
+   * HandlerName#OTHER}.
+   */
   static final int MAX_REGISTERED = 500;
 
   /** The metric counts for each of these times how many calls took at most that long. */
@@ -32,6 +39,7 @@ final class RequestTimers {
   private record Labels(HandlerName name, int status) {}
 
   private final MeterProvider<Timer> timers;
+  private final Timer acceptance;
 
   /** The labels of registered handlers that have a timer; at most {@link #MAX_REGISTERED}. */
   private final Set<Labels> registered = ConcurrentHashMap.newKeySet();
@@ -42,21 +50,38 @@ final class RequestTimers {
             .description("Answered calls and their duration")
             .serviceLevelObjectives(BUCKETS)
             .withRegistry(registry);
+    acceptance =
+        Timer.builder("raft.ingress.acceptance")
+            .description("Time until a request only waited for a registered handler")
+            .register(registry);
   }
 
-  /** Records an answered request. */
+  /**
+   * Records an answered request that has waited for the output of a registered handler.
+   *
+   * @param acceptanceNanos the part of {@code nanos} before that wait
+   */
+  void recordWaitForHandler(Served served, int status, long nanos, long acceptanceNanos) {
+    timer(served, status, "handler").record(nanos, TimeUnit.NANOSECONDS);
+    acceptance.record(acceptanceNanos, TimeUnit.NANOSECONDS);
+  }
+
+  /** Records an answered request whose status and duration the cluster has determined. */
   void record(Served served, int status, long nanos) {
+    timer(served, status, "cluster").record(nanos, TimeUnit.NANOSECONDS);
+  }
+
+  private Timer timer(Served served, int status, String waitedFor) {
     Labels labels = new Labels(served.name(), status);
     HandlerName name =
         served.builtIn() || registered.contains(labels) || admit(labels)
             ? served.name()
             : HandlerName.OTHER;
-    timers
-        .withTags(
-            "service", name.service(),
-            "handler", name.handler(),
-            "status", Integer.toString(status))
-        .record(nanos, TimeUnit.NANOSECONDS);
+    return timers.withTags(
+        "service", name.service(),
+        "handler", name.handler(),
+        "status", Integer.toString(status),
+        "waited_for", waitedFor);
   }
 
   private synchronized boolean admit(Labels labels) {

@@ -3,7 +3,11 @@ package io.raftlessons.cluster.ingress;
 import io.raftlessons.cluster.services.calls.ServiceCalls;
 import io.raftlessons.cluster.services.machine.LocalPartitions;
 import io.raftlessons.cluster.services.machine.ServiceMessages;
+import io.raftlessons.cluster.services.protocol.Frame;
+import io.raftlessons.cluster.services.protocol.MessageType;
+import io.raftlessons.cluster.services.protocol.wire.Failure;
 import io.raftlessons.cluster.services.protocol.wire.InputCommand;
+import io.raftlessons.cluster.services.protocol.wire.OutputCommand;
 import io.raftlessons.cluster.services.wire.Deployment;
 
 /** Registered services in three partitions, without logs. The test is the service. */
@@ -28,8 +32,17 @@ final class LocalServices {
 
   /** Ends the only invocation that is running with this output. */
   void finish(String output) {
-    partitions.says(
-        partitions.running().get(0).id(), ServiceMessages.output(output), ServiceMessages.END);
+    end(ServiceMessages.output(output));
+  }
+
+  /** Ends the only invocation that is running with a terminal error. */
+  void fail(int code) {
+    Failure failure = Failure.newBuilder().setCode(code).setMessage("sold out").build();
+    end(Frame.of(MessageType.OUTPUT, OutputCommand.newBuilder().setFailure(failure).build()));
+  }
+
+  private void end(Frame output) {
+    partitions.says(partitions.running().get(0).id(), output, ServiceMessages.END);
     partitions.tell(calls);
   }
 }

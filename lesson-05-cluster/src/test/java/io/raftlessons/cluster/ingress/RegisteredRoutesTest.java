@@ -156,6 +156,35 @@ class RegisteredRoutesTest {
   }
 
   @Test
+  void metricAttributesATerminalErrorToTheHandlerAlsoForAClientThatAttaches() {
+    var call = ingress.sendAsync("/Signup/anna/run", "");
+    await().until(() -> ingress.services().running() == 1);
+    ingress.services().fail(503);
+    call.join();
+    ingress.get("/restate/workflow/Signup/anna/attach");
+
+    assertThat(recordedWaits()).containsExactlyInAnyOrder("Signup 503 handler", "none 503 handler");
+    assertThat(ingress.registry.get("raft.ingress.acceptance").timer().count()).isEqualTo(2);
+  }
+
+  @Test
+  void metricAttributesARefusalToTheCluster() {
+    ingress.services().partitions.room.setRefuseCalls(true);
+    ingress.post("/Greeter/greet", "");
+
+    assertThat(recordedWaits()).containsExactly("Greeter 507 cluster");
+  }
+
+  private Stream<String> recordedWaits() {
+    return ingress.registry.get("raft.ingress.requests").timers().stream()
+        .map(Timer::getId)
+        .map(
+            id ->
+                String.join(
+                    " ", id.getTag("service"), id.getTag("status"), id.getTag("waited_for")));
+  }
+
+  @Test
   void secondCallOfAWorkflowIsRefusedAndNamesWhereTheOutputIs() {
     String first = id(ingress.post("/Signup/anna/run/send", ""));
     HttpResponse<String> running = ingress.post("/Signup/anna/run", "");
