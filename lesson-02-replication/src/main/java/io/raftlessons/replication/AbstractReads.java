@@ -12,8 +12,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Everything that linearizable reads need besides the rules of the paper: the queue of reads, their
- * answers, and the count of the voters. {@link ReferenceReads} implements the rules.
+ * The flow of linearizable reads on the leader (thesis 6.4). The abstract methods are the rules,
+ * and {@link ReferenceReads} implements them.
+ *
+ * <ul>
+ *   <li>{@link #read} puts a read into the queue.
+ *   <li>{@link #endOfStep} starts a round of heartbeats for the waiting reads. This part has no
+ *       messages of its own: {@link AbstractReplication} sends the round and records the answers.
+ *   <li>{@code confirm} reports the read index when a quorum has answered. {@code ReadCalls} then
+ *       waits for the state machine, and completes the caller's future.
+ * </ul>
  */
 public abstract class AbstractReads implements Reads {
   private static final int MOST_READS = 20_000;
@@ -35,39 +43,7 @@ public abstract class AbstractReads implements Reads {
     this.answers = answers;
   }
 
-  /**
-   * Begins to confirm the waiting reads with a round of heartbeats, and chooses their read index:
-   * the reads are answered when the log is applied up to there. If this method starts no round, it
-   * is called again after the next turn.
-   *
-   * <p>A read must never miss a write that any leader has acknowledged before the read arrived.
-   *
-   * <p>You can use {@link #replication}, which sends the heartbeats and knows what is committed,
-   * and {@link #queue}, which holds the waiting reads.
-   */
-  protected abstract void startRound(Step step);
-
-  /**
-   * Returns whether a voter counts for the quorum that confirms the reads of the current round. The
-   * voter may be the leader itself. Rounds have rising numbers, and heartbeats may start later
-   * rounds before the current one ends.
-   *
-   * <p>An answer to a message that is older than the reads must never confirm them.
-   *
-   * <p>You can use {@link #queue}, which holds the reads and their round, {@link #replication},
-   * which receives the answers of the followers, and {@code step}.
-   */
-  protected abstract boolean hasAnswered(Step step, String voter);
-
-  @Override
-  public Set<BodyCase> handles() {
-    return EnumSet.noneOf(BodyCase.class); // AppendEntries messages carry the rounds
-  }
-
-  @Override
-  public void onMessage(Step step, Envelope message) {
-    throw new IllegalArgumentException("not mine: " + message.getBodyCase());
-  }
+  // A read arrives, or leadership ends
 
   @Override
   public void read(Step step, long requestId) {
@@ -82,6 +58,16 @@ public abstract class AbstractReads implements Reads {
       answers.failed(step, requestId, Reason.BUSY, MOST_READS + " reads are not confirmed yet");
     }
   }
+
+  @Override
+  public void becameFollower(Step step) {
+    for (long id : queue.takeAll()) {
+      answers.failed(
+          step, id, Reason.LEADERSHIP_LOST, "leadership was lost before the read was confirmed");
+    }
+  }
+
+  // The turn ends: answer the confirmed reads, and start the next round
 
   @Override
   public void endOfStep(Step step) {
@@ -102,12 +88,42 @@ public abstract class AbstractReads implements Reads {
     }
   }
 
+  // The rules, which ReferenceReads implements
+
+  /**
+   * Begins to confirm the waiting reads with a round of heartbeats, and chooses their read index:
+   * the reads are answered when the log is applied up to there. If this method starts no round, it
+   * is called again after the next turn.
+   *
+   * <p>A read must never miss a write that any leader has acknowledged before the read arrived.
+   *
+   * <p>An implementation can use {@link #replication}, which sends the heartbeats and knows what is
+   * committed, and {@link #queue}, which holds the waiting reads.
+   */
+  protected abstract void startRound(Step step);
+
+  /**
+   * Returns whether a voter counts for the quorum that confirms the reads of the current round. The
+   * voter may be the leader itself. Rounds have rising numbers, and heartbeats may start later
+   * rounds before the current one ends.
+   *
+   * <p>An answer to a message that is older than the reads must never confirm them.
+   *
+   * <p>An implementation can use {@link #queue}, which holds the reads and their round, {@link
+   * #replication}, which receives the answers of the followers, and {@code step}.
+   */
+  protected abstract boolean hasAnswered(Step step, String voter);
+
+  // The other methods of a part
+
   @Override
-  public void becameFollower(Step step) {
-    for (long id : queue.takeAll()) {
-      answers.failed(
-          step, id, Reason.LEADERSHIP_LOST, "leadership was lost before the read was confirmed");
-    }
+  public Set<BodyCase> handles() {
+    return EnumSet.noneOf(BodyCase.class); // AppendEntries messages carry the rounds
+  }
+
+  @Override
+  public void onMessage(Step step, Envelope message) {
+    throw new IllegalArgumentException("not mine: " + message.getBodyCase());
   }
 
   @Override

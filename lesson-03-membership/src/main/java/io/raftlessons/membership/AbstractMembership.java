@@ -31,13 +31,21 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that membership changes need besides the rules of the thesis: the queue of changes,
- * their callers, and the check of the members' disks. The abstract methods are the rules, and
- * {@link ReferenceMembership} implements them.
+ * The flow of membership changes and of leadership transfer. The abstract methods are the rules of
+ * the thesis, and {@link ReferenceMembership} implements them.
  *
- * <p>The next action is decided at the end of each turn and depends only on the state: whether the
- * configuration may be changed, whether a new server has caught up, and whether the target of a
- * leadership transfer has the whole log.
+ * <ul>
+ *   <li>{@link #change} queues AddVoter, AddNonvoter, DemoteVoter and RemoveServer in {@code
+ *       ConfigurationChanges}. At the end of a turn, that class appends the next configuration if
+ *       {@link #mayChange} allows it.
+ *   <li>A new voter joins as a nonvoter. {@code ConfigurationChanges.catchUp} asks {@link #pace}
+ *       whether the server has caught up, and {@link #promote} then gives it the vote.
+ *   <li>{@link #appended} and {@link #truncated} keep each server's configuration in step with its
+ *       log. {@link #committed} answers the caller, and lets a removed leader step down.
+ *   <li>{@link #transfer(Step, long, String)} chooses a successor, {@link #handOver} sends it
+ *       {@code TimeoutNow}, and {@link #onTimeoutNow} starts its election.
+ *   <li>{@link #admits} drops messages from a replaced disk or from another group.
+ * </ul>
  */
 public abstract class AbstractMembership implements Membership, PeerListener {
   protected final RaftConfig config;
@@ -51,6 +59,8 @@ public abstract class AbstractMembership implements Membership, PeerListener {
   /** When to send the next {@code TimeoutNow} message of a leadership transfer. */
   protected long timeoutNowAt;
 
+  // A first reading can skip the remaining fields. They detect replaced disks, servers of other
+  // groups and members that do not answer.
   private final HardState stored;
   private final FirstCommit firstCommit;
   private final GroupIdentityCheck groups;
@@ -91,143 +101,37 @@ public abstract class AbstractMembership implements Membership, PeerListener {
         new GroupIdentityCheck(stored, history, firstCommit::isKnown, this::memberOfOtherGroup);
   }
 
-  /**
-   * Returns whether this leader may append another configuration now. Called again right after each
-   * append. At that moment, {@link #changes} knows the new entry, but {@link #history} does not: it
-   * learns of entries later in the turn.
-   *
-   * <p>Two configurations whose majorities have no server in common must never be in use together,
-   * whichever leaders have appended them. A leader that is about to go, because it has lost its
-   * vote or hands over its leadership, leaves changes to its successor.
-   *
-   * <p>You can use {@link #changes} (the requested changes), {@link #history} (the configurations
-   * in the log), {@link #replication}, {@link #transfer} (an operator's request to hand over the
-   * leadership) and {@code step}. Page 3.1 lists their methods.
-   */
-  protected abstract boolean mayChange(Step step);
+  // A caller asks for a change or a leadership transfer
 
-  /**
-   * Keeps the configuration of a server up to date when its log has grown by these entries. Called
-   * on leaders and followers.
-   *
-   * <p>A server must never count votes or copies by an outdated configuration. The other parts of
-   * the server, such as the election, expect one notice for each call that changes the
-   * configuration, and none otherwise.
-   *
-   * <p>You can use {@code Entry.getType()}, {@code use(entry)}, which adopts the configuration of
-   * an entry, and {@code configurationChanged(step)}, which sends the notice.
-   */
   @Override
-  public abstract void appended(Step step, List<Entry> entries);
-
-  /**
-   * Keeps the configuration of a server up to date when its log has lost the entries from this
-   * index on.
-   *
-   * <p>A configuration must never outlive its entry. The other parts expect a notice only if the
-   * configuration has changed.
-   *
-   * <p>You can use {@code history.truncate(from)}, which returns whether it has forgotten a
-   * configuration, and {@code configurationChanged(step)}, which sends the notice.
-   */
-  @Override
-  public abstract void truncated(Step step, long from);
-
-  /**
-   * Ends the leadership of a leader that has lost its vote, when the time has come. Called on every
-   * server, in any role, after each commit. The group should get its next leader without waiting
-   * for a timeout. The message {@code TimeoutNow} serves that purpose: its receiver starts an
-   * election at once. If an operator has asked this leader to hand over its leadership, that
-   * transfer has already chosen the successor, but may not have sent it the message yet.
-   *
-   * <p>The leader must never leave while its removal could still be lost, and never cause a split
-   * vote.
-   *
-   * <p>You can use {@code history.latestIndex()} and {@code history.committedIndex()} (the indexes
-   * of two configurations), {@code history.votes(id)}, {@code transfer.underWay()}, {@code
-   * transfer.target()}, {@code mostAdvanced(step)} (the voter with the most complete log, if there
-   * is one), {@code sendTimeoutNow(step, target)}, {@code step.role()}, {@code step.self()} and
-   * {@code step.becomeFollower()}.
-   */
-  protected abstract void leaveIfRemoved(Step step);
-
-  /**
-   * Judges whether a new server is {@code CAUGHT_UP}, still {@code CATCHING_UP}, or {@code
-   * TOO_SLOW}. The server copies the log in rounds, each up to the leader's last index at the start
-   * of that round. Called at the end of each turn. This method also starts the rounds, of which a
-   * server gets at most {@code Staging.MOST_ROUNDS}. A round may be over as soon as it starts.
-   *
-   * <p>A server that would delay commits by an election timeout or more must never get its vote. A
-   * server that lacks nothing must never have to wait for another call.
-   *
-   * <p>You can use {@code server.round()} (0 before the first round), {@code server.startRound(now,
-   * last)}, {@code server.roundStarted()} (a time), {@code server.roundEnds()} (an index) and
-   * {@code config.electionTimeoutNanos()}.
-   *
-   * @param match the index up to which the server has the log
-   * @param last the last index of the leader's log
-   */
-  protected abstract Staging.Pace pace(Staging server, long now, long match, long last);
-
-  /**
-   * Gives a server that has caught up its vote, if that is safe now. Called at the end of each turn
-   * until the server has its vote or must catch up again.
-   *
-   * <p>The vote must never break the rules for changes of the configuration. It must never go to a
-   * server that may be down, which in this course means that it was not heard for an election
-   * timeout.
-   *
-   * <p>You can use {@code server}, which records how far the new server has caught up, {@link
-   * #changes}, which appends configurations, {@link #config}, {@code step}, and your answer to
-   * exercise 3.1. Page 3.4 lists their methods.
-   */
-  protected abstract void promote(Step step, Staging server);
-
-  /**
-   * Tells the target of a leadership transfer when to start its election. Called on the leader at
-   * the end of each turn while the transfer is running.
-   *
-   * <p>The target must never be sent into an election that its log cannot win. A lost message must
-   * not end the transfer, but the target gets only one {@code TimeoutNow} per heartbeat interval.
-   *
-   * <p>You can use {@code transfer.target()}, {@code matchIndex(id)}, {@code sendTimeoutNow(step,
-   * target)}, {@link #timeoutNowAt} (the earliest time for the next message), {@code
-   * log.lastIndex()}, {@code step.now()} and {@code config.heartbeatNanos()}.
-   */
-  protected abstract void handOver(Step step);
-
-  /**
-   * Decides whether this server obeys a {@code TimeoutNow} message and takes over the leadership.
-   * The message can arrive late or twice.
-   *
-   * <p>One transfer must never start two elections. A server must never campaign without the right
-   * to do so, or at the request of a server that is not its leader.
-   *
-   * <p>You can use {@code election.campaign(step, transfer)}, whose flag marks a transfer, {@code
-   * mayLead(step, from)} (whether the sender may be the leader of this term), {@code step.role()}
-   * and {@code step.self()}. The right to campaign needs both {@code history.votes(id)} and {@code
-   * history.mayCampaign(id)}.
-   */
-  protected abstract void onTimeoutNow(Step step, String from);
-
-  /**
-   * Lets this server and its peers find out who answers at an address; see {@link MoveCheck}.
-   *
-   * @param wakeUp starts a step of the raft loop; may be called on any thread
-   */
-  final void checkMovesWith(Transport transport, Runnable wakeUp) {
-    transport.storage(stored.getStorage());
-    moves.connect(transport, wakeUp);
-  }
-
-  /** Sets the listener for messages of members that have another disk or another group. */
-  final void onIgnoredMember(BiConsumer<String, String> listener) {
-    ignoredMember = listener;
+  public void change(Step step, long requestId, Change change, long prevIndex, long deadline) {
+    if (step.role() == Role.LEADER) {
+      changes.ask(step, requestId, change, prevIndex, deadline);
+    } else {
+      step.emit(
+          new ChangeFailed(
+              requestId, Reason.NOT_LEADER, "not the leader", Reached.NOTHING, 0, step.leader()));
+    }
   }
 
   @Override
-  public Set<BodyCase> handles() {
-    return EnumSet.of(BodyCase.TIMEOUT_NOW, BodyCase.STORAGE_REFUSED);
+  public void transfer(Step step, long requestId, String wanted) {
+    Optional<String> target =
+        wanted.isEmpty() ? mostAdvanced(step) : Optional.of(wanted).filter(history::votes);
+    if (step.role() != Role.LEADER) {
+      fail(step, requestId, Reason.NOT_LEADER, "not the leader");
+    } else if (transfer.underWay()) {
+      String why = "leadership is being handed over to " + transfer.target() + " already";
+      fail(step, requestId, Reason.TRANSFERRING, why);
+    } else if (wanted.equals(step.self())) {
+      fail(step, requestId, Reason.INVALID, wanted + " leads already");
+    } else if (target.isEmpty()) {
+      String why = wanted.isEmpty() ? "there is no other voter" : "there is no voter " + wanted;
+      fail(step, requestId, Reason.INVALID, why);
+    } else {
+      transfer.start(requestId, target.get(), step.now() + config.electionTimeoutNanos());
+      timeoutNowAt = step.now();
+    }
   }
 
   @Override
@@ -249,16 +153,98 @@ public abstract class AbstractMembership implements Membership, PeerListener {
     return Optional.empty();
   }
 
+  // A message arrives
+
   @Override
-  public void change(Step step, long requestId, Change change, long prevIndex, long deadline) {
-    if (step.role() == Role.LEADER) {
-      changes.ask(step, requestId, change, prevIndex, deadline);
-    } else {
-      step.emit(
-          new ChangeFailed(
-              requestId, Reason.NOT_LEADER, "not the leader", Reached.NOTHING, 0, step.leader()));
+  public Set<BodyCase> handles() {
+    return EnumSet.of(BodyCase.TIMEOUT_NOW, BodyCase.STORAGE_REFUSED);
+  }
+
+  @Override
+  public void onMessage(Step step, Envelope message) {
+    switch (message.getBodyCase()) {
+      case TIMEOUT_NOW -> onTimeoutNow(step, message.getFrom());
+      case STORAGE_REFUSED -> onStorageRefused(step, message);
+      default -> throw new IllegalArgumentException("not mine: " + message.getBodyCase());
     }
   }
+
+  // The log or the role changes, or the timer expires
+
+  @Override
+  public void committed(Step step, long commitIndex) {
+    long before = history.committedIndex();
+    history.committed(commitIndex);
+    if (history.committedIndex() != before) {
+      configurationChanged(step);
+    }
+    changes.committed(step, commitIndex);
+    leaveIfRemoved(step);
+  }
+
+  @Override
+  public void restored(
+      Step step, long index, long configurationIndex, Configuration configuration) {
+    history.startAt(index, configurationIndex, configuration);
+    configurationChanged(step);
+  }
+
+  @Override
+  public void joinedAt(Step step, long index) {
+    if (index > history.joined()) {
+      history.joined(index);
+      step.joined(index);
+    }
+  }
+
+  @Override
+  public void retentionExceeded(Step step, String peer, String why) {
+    changes.retentionExceeded(peer, why);
+  }
+
+  @Override
+  public void becameLeader(Step step) {
+    groups.becameLeader(step);
+    recorder.becameLeader(step);
+    contacts.newTerm();
+    disks.newTerm(history.members());
+  }
+
+  @Override
+  public void becameFollower(Step step) {
+    if (transfer.underWay()) {
+      transfer.end();
+      step.emit(new TransferDone(transfer.requestId()));
+    }
+    changes.leadershipLost(step);
+    refusals.leadershipLost(step);
+  }
+
+  /** Names a successor, so that the group need not wait for an election timeout. */
+  @Override
+  public void beforeResigning(Step step) {
+    Optional<String> next =
+        transfer.underWay() ? Optional.of(transfer.target()) : mostAdvanced(step);
+    next.ifPresent(voter -> sendTimeoutNow(step, voter));
+  }
+
+  @Override
+  public void onTime(Step step) {
+    if (transfer.underWay() && step.now() >= transfer.deadline()) {
+      String why = transfer.target() + " did not take over within an election timeout";
+      fail(step, transfer.requestId(), Reason.TIMEOUT, why);
+      transfer.end();
+    }
+    changes.onTime(step);
+  }
+
+  @Override
+  public long wakeAt(Step step) {
+    long transferEnds = transfer.underWay() ? transfer.deadline() : Long.MAX_VALUE;
+    return Math.min(transferEnds, changes.wakeAt());
+  }
+
+  // The turn ends: append the next configuration, promote, and hand over
 
   @Override
   public void endOfStep(Step step) {
@@ -276,37 +262,133 @@ public abstract class AbstractMembership implements Membership, PeerListener {
     }
   }
 
+  // The rules, which ReferenceMembership implements
+
+  /**
+   * Returns whether this leader may append another configuration now. Called again right after each
+   * append. At that moment, {@link #changes} knows the new entry, but {@link #history} does not: it
+   * learns of entries later in the turn.
+   *
+   * <p>Two configurations whose majorities have no server in common must never be in use together,
+   * whichever leaders have appended them. A leader that is about to go, because it has lost its
+   * vote or hands over its leadership, leaves changes to its successor.
+   *
+   * <p>An implementation can use {@link #changes} (the requested changes), {@link #history} (the
+   * configurations in the log), {@link #replication}, {@link #transfer} (an operator's request to
+   * hand over the leadership) and {@code step}.
+   */
+  protected abstract boolean mayChange(Step step);
+
+  /**
+   * Keeps the configuration of a server up to date when its log has grown by these entries. Called
+   * on leaders and followers.
+   *
+   * <p>A server must never count votes or copies by an outdated configuration. The other parts of
+   * the server, such as the election, expect one notice for each call that changes the
+   * configuration, and none otherwise.
+   *
+   * <p>An implementation can use {@code Entry.getType()}, {@code use(entry)}, which adopts the
+   * configuration of an entry, and {@code configurationChanged(step)}, which sends the notice.
+   */
+  @Override
+  public abstract void appended(Step step, List<Entry> entries);
+
+  /**
+   * Keeps the configuration of a server up to date when its log has lost the entries from this
+   * index on.
+   *
+   * <p>A configuration must never outlive its entry. The other parts expect a notice only if the
+   * configuration has changed.
+   *
+   * <p>An implementation can use {@code history.truncate(from)}, which returns whether it has
+   * forgotten a configuration, and {@code configurationChanged(step)}, which sends the notice.
+   */
+  @Override
+  public abstract void truncated(Step step, long from);
+
+  /**
+   * Ends the leadership of a leader that has lost its vote, when the time has come. Called on every
+   * server, in any role, after each commit. The group should get its next leader without waiting
+   * for a timeout. The message {@code TimeoutNow} serves that purpose: its receiver starts an
+   * election at once. If an operator has asked this leader to hand over its leadership, that
+   * transfer has already chosen the successor, but may not have sent it the message yet.
+   *
+   * <p>The leader must never leave while its removal could still be lost, and never cause a split
+   * vote.
+   *
+   * <p>An implementation can use {@code history.latestIndex()} and {@code history.committedIndex()}
+   * (the indexes of two configurations), {@code history.votes(id)}, {@code transfer.underWay()},
+   * {@code transfer.target()}, {@code mostAdvanced(step)} (the voter with the most complete log, if
+   * there is one), {@code sendTimeoutNow(step, target)}, {@code step.role()}, {@code step.self()}
+   * and {@code step.becomeFollower()}.
+   */
+  protected abstract void leaveIfRemoved(Step step);
+
+  /**
+   * Judges whether a new server is {@code CAUGHT_UP}, still {@code CATCHING_UP}, or {@code
+   * TOO_SLOW}. The server copies the log in rounds, each up to the leader's last index at the start
+   * of that round. Called at the end of each turn. This method also starts the rounds, of which a
+   * server gets at most {@code Staging.MOST_ROUNDS}. A round may be over as soon as it starts.
+   *
+   * <p>A server that would delay commits by an election timeout or more must never get its vote. A
+   * server that lacks nothing must never have to wait for another call.
+   *
+   * <p>An implementation can use {@code server.round()} (0 before the first round), {@code
+   * server.startRound(now, last)}, {@code server.roundStarted()} (a time), {@code
+   * server.roundEnds()} (an index) and {@code config.electionTimeoutNanos()}.
+   *
+   * @param match the index up to which the server has the log
+   * @param last the last index of the leader's log
+   */
+  protected abstract Staging.Pace pace(Staging server, long now, long match, long last);
+
+  /**
+   * Gives a server that has caught up its vote, if that is safe now. Called at the end of each turn
+   * until the server has its vote or must catch up again.
+   *
+   * <p>The vote must never break the rules for changes of the configuration. It must never go to a
+   * server that may be down, which means that it was not heard for an election timeout.
+   *
+   * <p>An implementation can use {@code server}, which records how far the new server has caught
+   * up, {@link #changes}, which appends configurations, {@link #config}, {@code step} and {@code
+   * mayChange(step)}.
+   */
+  protected abstract void promote(Step step, Staging server);
+
+  /**
+   * Tells the target of a leadership transfer when to start its election. Called on the leader at
+   * the end of each turn while the transfer is running.
+   *
+   * <p>The target must never be sent into an election that its log cannot win. A lost message must
+   * not end the transfer, but the target gets only one {@code TimeoutNow} per heartbeat interval.
+   *
+   * <p>An implementation can use {@code transfer.target()}, {@code matchIndex(id)}, {@code
+   * sendTimeoutNow(step, target)}, {@link #timeoutNowAt} (the earliest time for the next message),
+   * {@code log.lastIndex()}, {@code step.now()} and {@code config.heartbeatNanos()}.
+   */
+  protected abstract void handOver(Step step);
+
+  /**
+   * Decides whether this server obeys a {@code TimeoutNow} message and takes over the leadership.
+   * The message can arrive late or twice.
+   *
+   * <p>One transfer must never start two elections. A server must never campaign without the right
+   * to do so, or at the request of a server that is not its leader.
+   *
+   * <p>An implementation can use {@code election.campaign(step, transfer)}, whose flag marks a
+   * transfer, {@code mayLead(step, from)} (whether the sender may be the leader of this term),
+   * {@code step.role()} and {@code step.self()}. The right to campaign needs both {@code
+   * history.votes(id)} and {@code history.mayCampaign(id)}.
+   */
+  protected abstract void onTimeoutNow(Step step, String from);
+
+  // Helpers
+
   /** Uses the configuration of an entry from now on. */
   protected final void use(Entry entry) {
     history.append(entry.getIndex(), Configurations.parse(entry));
     // For each entry: a server that leaves and comes back in one message may have another disk.
     disks.membersAre(history.members(), history.latestIndex());
-  }
-
-  @Override
-  public void restored(
-      Step step, long index, long configurationIndex, Configuration configuration) {
-    history.startAt(index, configurationIndex, configuration);
-    configurationChanged(step);
-  }
-
-  @Override
-  public void committed(Step step, long commitIndex) {
-    long before = history.committedIndex();
-    history.committed(commitIndex);
-    if (history.committedIndex() != before) {
-      configurationChanged(step);
-    }
-    changes.committed(step, commitIndex);
-    leaveIfRemoved(step);
-  }
-
-  @Override
-  public void joinedAt(Step step, long index) {
-    if (index > history.joined()) {
-      history.joined(index);
-      step.joined(index);
-    }
   }
 
   /** Tells who is a member, and which configurations are the latest and the committed one. */
@@ -319,26 +401,6 @@ public abstract class AbstractMembership implements Membership, PeerListener {
             history.latestIndex(),
             history.committed(),
             history.committedIndex()));
-  }
-
-  @Override
-  public void transfer(Step step, long requestId, String wanted) {
-    Optional<String> target =
-        wanted.isEmpty() ? mostAdvanced(step) : Optional.of(wanted).filter(history::votes);
-    if (step.role() != Role.LEADER) {
-      fail(step, requestId, Reason.NOT_LEADER, "not the leader");
-    } else if (transfer.underWay()) {
-      String why = "leadership is being handed over to " + transfer.target() + " already";
-      fail(step, requestId, Reason.TRANSFERRING, why);
-    } else if (wanted.equals(step.self())) {
-      fail(step, requestId, Reason.INVALID, wanted + " leads already");
-    } else if (target.isEmpty()) {
-      String why = wanted.isEmpty() ? "there is no other voter" : "there is no voter " + wanted;
-      fail(step, requestId, Reason.INVALID, why);
-    } else {
-      transfer.start(requestId, target.get(), step.now() + config.electionTimeoutNanos());
-      timeoutNowAt = step.now();
-    }
   }
 
   /**
@@ -367,59 +429,28 @@ public abstract class AbstractMembership implements Membership, PeerListener {
     step.sendNow(target, Envelope.newBuilder().setTimeoutNow(TimeoutNow.getDefaultInstance()));
   }
 
-  /** Names a successor, so that the group need not wait for an election timeout. */
-  @Override
-  public void beforeResigning(Step step) {
-    Optional<String> next =
-        transfer.underWay() ? Optional.of(transfer.target()) : mostAdvanced(step);
-    next.ifPresent(voter -> sendTimeoutNow(step, voter));
+  /**
+   * Returns whether a server may be the leader of the current term. If no leader is known, this can
+   * be its first message.
+   */
+  protected static boolean mayLead(Step step, String from) {
+    return step.leader().isEmpty() || step.leader().equals(from);
+  }
+
+  private static void fail(Step step, long requestId, Reason reason, String why) {
+    step.emit(new TransferFailed(requestId, reason, why, step.leader()));
   }
 
   @Override
-  public void onTime(Step step) {
-    if (transfer.underWay() && step.now() >= transfer.deadline()) {
-      String why = transfer.target() + " did not take over within an election timeout";
-      fail(step, transfer.requestId(), Reason.TIMEOUT, why);
-      transfer.end();
-    }
-    changes.onTime(step);
-  }
-
-  @Override
-  public long wakeAt(Step step) {
-    long transferEnds = transfer.underWay() ? transfer.deadline() : Long.MAX_VALUE;
-    return Math.min(transferEnds, changes.wakeAt());
-  }
-
-  @Override
-  public void becameLeader(Step step) {
-    groups.becameLeader(step);
-    recorder.becameLeader(step);
-    contacts.newTerm();
-    disks.newTerm(history.members());
-  }
-
-  @Override
-  public void becameFollower(Step step) {
+  public void describe(StringBuilder text) {
+    history.describe(text);
     if (transfer.underWay()) {
-      transfer.end();
-      step.emit(new TransferDone(transfer.requestId()));
+      text.append(" transferTo=").append(transfer.target());
     }
-    changes.leadershipLost(step);
-    refusals.leadershipLost(step);
+    changes.describe(text);
   }
 
-  @Override
-  public void complete(Envelope.Builder message) {
-    message.setReceiverLife(disks.latestLifeOf(message.getTo()));
-    groups.complete(message);
-  }
-
-  /** {@inheritDoc} Other servers take a command as proof of a commit, see {@link FirstCommit}. */
-  @Override
-  public boolean delaysProposals(Step step) {
-    return step.role() == Role.LEADER && !firstCommit.isKnown(step);
-  }
+  // The checks for replaced disks and other groups; a first reading can skip them
 
   @Override
   public boolean admits(Step step, Envelope message) {
@@ -445,17 +476,6 @@ public abstract class AbstractMembership implements Membership, PeerListener {
     return admitted;
   }
 
-  /** Lets operators and the caller who has added this member know that it cannot join. */
-  private void memberOfOtherGroup(Step step, String member) {
-    refusals.ofAnotherGroup(step, member);
-    changes.ofAnotherGroup(step, member);
-  }
-
-  @Override
-  public void retentionExceeded(Step step, String peer, String why) {
-    changes.retentionExceeded(peer, why);
-  }
-
   /** Returns whether a member has sent a message from the disk with its votes. */
   private boolean isFromItsDisk(Step step, Envelope message, Server sender) {
     if (disks.answersAnother(message)) {
@@ -473,21 +493,10 @@ public abstract class AbstractMembership implements Membership, PeerListener {
     return refused.isEmpty();
   }
 
-  @Override
-  public void onMessage(Step step, Envelope message) {
-    switch (message.getBodyCase()) {
-      case TIMEOUT_NOW -> onTimeoutNow(step, message.getFrom());
-      case STORAGE_REFUSED -> onStorageRefused(step, message);
-      default -> throw new IllegalArgumentException("not mine: " + message.getBodyCase());
-    }
-  }
-
-  /**
-   * Returns whether a server may be the leader of the current term. If no leader is known, this can
-   * be its first message.
-   */
-  protected static boolean mayLead(Step step, String from) {
-    return step.leader().isEmpty() || step.leader().equals(from);
+  /** Lets operators and the caller who has added this member know that it cannot join. */
+  private void memberOfOtherGroup(Step step, String member) {
+    refusals.ofAnotherGroup(step, member);
+    changes.ofAnotherGroup(step, member);
   }
 
   /**
@@ -515,16 +524,30 @@ public abstract class AbstractMembership implements Membership, PeerListener {
     }
   }
 
-  private static void fail(Step step, long requestId, Reason reason, String why) {
-    step.emit(new TransferFailed(requestId, reason, why, step.leader()));
+  @Override
+  public void complete(Envelope.Builder message) {
+    message.setReceiverLife(disks.latestLifeOf(message.getTo()));
+    groups.complete(message);
   }
 
+  /** {@inheritDoc} Other servers take a command as proof of a commit, see {@link FirstCommit}. */
   @Override
-  public void describe(StringBuilder text) {
-    history.describe(text);
-    if (transfer.underWay()) {
-      text.append(" transferTo=").append(transfer.target());
-    }
-    changes.describe(text);
+  public boolean delaysProposals(Step step) {
+    return step.role() == Role.LEADER && !firstCommit.isKnown(step);
+  }
+
+  /**
+   * Lets this server and its peers find out who answers at an address; see {@link MoveCheck}.
+   *
+   * @param wakeUp starts a step of the raft loop; may be called on any thread
+   */
+  final void checkMovesWith(Transport transport, Runnable wakeUp) {
+    transport.storage(stored.getStorage());
+    moves.connect(transport, wakeUp);
+  }
+
+  /** Sets the listener for messages of members that have another disk or another group. */
+  final void onIgnoredMember(BiConsumer<String, String> listener) {
+    ignoredMember = listener;
   }
 }

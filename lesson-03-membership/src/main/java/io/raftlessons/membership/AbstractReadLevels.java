@@ -22,9 +22,17 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Everything that reads of all levels need besides the rules of the thesis. {@link ReferenceReads}
- * of lesson 2 handles the reads that a quorum must confirm. {@link ReferenceReadLevels} implements
- * the rules.
+ * The flow of reads on any member, at each {@link ReadLevel}. The abstract methods are the rules of
+ * the thesis, and {@link ReferenceReadLevels} implements them.
+ *
+ * <ul>
+ *   <li>{@link #read(Step, long, ReadLevel)} chooses the way of a read. A read by lease needs no
+ *       message if {@link #leaseHolds}.
+ *   <li>On the leader, {@link ReferenceReads} lets a quorum confirm the other reads.
+ *   <li>On a follower, {@code FollowerReads} asks the leader for a read index, and serves the reads
+ *       that may be stale. {@link #onReadIndex} handles that request on the leader.
+ *   <li>{@code Answers} passes a confirmed read index to the caller or to the follower.
+ * </ul>
  */
 public abstract class AbstractReadLevels implements ReadLevels {
   protected final ReadOptions options;
@@ -68,48 +76,7 @@ public abstract class AbstractReadLevels implements ReadLevels {
     }
   }
 
-  /**
-   * Returns whether this server may answer a read without asking any other server. Leases can be
-   * switched off: {@code options.leaseReads()}.
-   *
-   * <p>A read by lease must never miss an acknowledged write, whether an earlier leader has
-   * acknowledged it or a later one that this server has not heard of.
-   *
-   * <p>You can use {@link #options}, {@link #replication}, {@link #electorate}, {@link #transfer}
-   * (of the leadership), {@code step}, and the other method of this exercise. Page 3.7 lists their
-   * methods.
-   */
-  protected abstract boolean leaseHolds(Step step);
-
-  /**
-   * Returns whether the leader can rely on a voter not to elect another server at this moment. The
-   * voter may be the leader itself.
-   *
-   * <p>The leader must never rely on an answer for longer than that answer binds the voter.
-   *
-   * <p>You can use {@link #lease}, which knows when each round of heartbeats began, {@link
-   * #replication}, which receives the answers of the followers, and {@code step}.
-   */
-  protected abstract boolean keepsLease(Step step, String voter);
-
-  /**
-   * Handles another server's request for a read index. Called in any role. The sender repeats its
-   * request until it gets an answer.
-   *
-   * <p>The sender must never get an index that lacks an acknowledged write, or wait in vain, for an
-   * answer or for entries that no leader sends to it. A repeated request must not cause a second
-   * read.
-   *
-   * <p>You can use {@code ask(step, question)} and {@code refuse(step, question)}, which both lead
-   * to an answer, {@code isWaiting(question)}, {@code question.follower()}, {@code
-   * electorate.members()} and {@code step.role()}.
-   */
-  protected abstract void onReadIndex(Step step, Question question);
-
-  @Override
-  public Set<BodyCase> handles() {
-    return EnumSet.of(BodyCase.READ_INDEX, BodyCase.READ_INDEX_REPLY);
-  }
+  // A read arrives
 
   @Override
   public void read(Step step, long requestId) {
@@ -139,12 +106,11 @@ public abstract class AbstractReadLevels implements ReadLevels {
     }
   }
 
-  /**
-   * Returns whether this server is not a member. A leader that was removed still leads until its
-   * removal is committed.
-   */
-  private boolean isNonMember(Step step) {
-    return step.role() != Role.LEADER && !electorate.members().contains(step.self());
+  // A message arrives
+
+  @Override
+  public Set<BodyCase> handles() {
+    return EnumSet.of(BodyCase.READ_INDEX, BodyCase.READ_INDEX_REPLY);
   }
 
   @Override
@@ -157,6 +123,110 @@ public abstract class AbstractReadLevels implements ReadLevels {
       default -> throw new IllegalArgumentException("not mine: " + message.getBodyCase());
     }
   }
+
+  // The timer expires, or the role changes
+
+  @Override
+  public void onTime(Step step) {
+    followerReads.onTime(step);
+  }
+
+  @Override
+  public long wakeAt(Step step) {
+    return followerReads.wakeAt();
+  }
+
+  @Override
+  public void becameFollower(Step step) {
+    lease.drop();
+    leaderReads.becameFollower(step);
+    followerReads.lost(step);
+  }
+
+  @Override
+  public void becameCandidate(Step step) {
+    followerReads.lost(step);
+  }
+
+  // The turn ends, and confirmed reads get their answers
+
+  @Override
+  public void endOfStep(Step step) {
+    leaderReads.endOfStep(step);
+    if (isNonMember(step)) {
+      followerReads.removed(step);
+    }
+    followerReads.endOfStep(step);
+    long newest = replication.newestReadRound();
+    if (options.leaseReads() && step.role() == Role.LEADER && newest > newestRound) {
+      lease.started(newest, step.now());
+    }
+    newestRound = newest;
+  }
+
+  /** Passes the outcome of a read to the caller or follower that asked for it. */
+  private final class Answers implements ReferenceReads.Answers {
+    @Override
+    public void ready(Step step, long requestId, long readIndex) {
+      Question question = questions.remove(requestId);
+      if (question == null) {
+        step.emit(new ReadReady(requestId, readIndex));
+      } else {
+        answer(step, question, true, readIndex);
+      }
+    }
+
+    @Override
+    public void failed(Step step, long requestId, Reason reason, String why) {
+      Question question = questions.remove(requestId);
+      if (question == null) {
+        step.emit(new ReadFailed(requestId, reason, why, step.leader()));
+      } else {
+        answer(step, question, false, 0);
+      }
+    }
+  }
+
+  // The rules, which ReferenceReadLevels implements
+
+  /**
+   * Returns whether this server may answer a read without asking any other server. Leases can be
+   * switched off: {@code options.leaseReads()}.
+   *
+   * <p>A read by lease must never miss an acknowledged write, whether an earlier leader has
+   * acknowledged it or a later one that this server has not heard of.
+   *
+   * <p>An implementation can use {@link #options}, {@link #replication}, {@link #electorate},
+   * {@link #transfer} (of the leadership), {@code step} and {@code keepsLease(step, voter)}.
+   */
+  protected abstract boolean leaseHolds(Step step);
+
+  /**
+   * Returns whether the leader can rely on a voter not to elect another server at this moment. The
+   * voter may be the leader itself.
+   *
+   * <p>The leader must never rely on an answer for longer than that answer binds the voter.
+   *
+   * <p>An implementation can use {@link #lease}, which knows when each round of heartbeats began,
+   * {@link #replication}, which receives the answers of the followers, and {@code step}.
+   */
+  protected abstract boolean keepsLease(Step step, String voter);
+
+  /**
+   * Handles another server's request for a read index. Called in any role. The sender repeats its
+   * request until it gets an answer.
+   *
+   * <p>The sender must never get an index that lacks an acknowledged write, or wait in vain, for an
+   * answer or for entries that no leader sends to it. A repeated request must not cause a second
+   * read.
+   *
+   * <p>An implementation can use {@code ask(step, question)} and {@code refuse(step, question)},
+   * which both lead to an answer, {@code isWaiting(question)}, {@code question.follower()}, {@code
+   * electorate.members()} and {@code step.role()}.
+   */
+  protected abstract void onReadIndex(Step step, Question question);
+
+  // Helpers
 
   /** Returns whether this request is waiting for its answer. */
   protected final boolean isWaiting(Question question) {
@@ -184,64 +254,15 @@ public abstract class AbstractReadLevels implements ReadLevels {
     step.sendNow(question.follower(), Envelope.newBuilder().setReadIndexReply(reply));
   }
 
-  /** Passes the outcome of a read to the caller or follower that asked for it. */
-  private final class Answers implements ReferenceReads.Answers {
-    @Override
-    public void ready(Step step, long requestId, long readIndex) {
-      Question question = questions.remove(requestId);
-      if (question == null) {
-        step.emit(new ReadReady(requestId, readIndex));
-      } else {
-        answer(step, question, true, readIndex);
-      }
-    }
-
-    @Override
-    public void failed(Step step, long requestId, Reason reason, String why) {
-      Question question = questions.remove(requestId);
-      if (question == null) {
-        step.emit(new ReadFailed(requestId, reason, why, step.leader()));
-      } else {
-        answer(step, question, false, 0);
-      }
-    }
+  /**
+   * Returns whether this server is not a member. A leader that was removed still leads until its
+   * removal is committed.
+   */
+  private boolean isNonMember(Step step) {
+    return step.role() != Role.LEADER && !electorate.members().contains(step.self());
   }
 
-  @Override
-  public void endOfStep(Step step) {
-    leaderReads.endOfStep(step);
-    if (isNonMember(step)) {
-      followerReads.removed(step);
-    }
-    followerReads.endOfStep(step);
-    long newest = replication.newestReadRound();
-    if (options.leaseReads() && step.role() == Role.LEADER && newest > newestRound) {
-      lease.started(newest, step.now());
-    }
-    newestRound = newest;
-  }
-
-  @Override
-  public void onTime(Step step) {
-    followerReads.onTime(step);
-  }
-
-  @Override
-  public long wakeAt(Step step) {
-    return followerReads.wakeAt();
-  }
-
-  @Override
-  public void becameFollower(Step step) {
-    lease.drop();
-    leaderReads.becameFollower(step);
-    followerReads.lost(step);
-  }
-
-  @Override
-  public void becameCandidate(Step step) {
-    followerReads.lost(step);
-  }
+  // Queries
 
   @Override
   public Counts counts() {

@@ -22,8 +22,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that an attempt to open a segment needs besides its rules: the phases of the attempt
- * and its messages. {@link ReferenceSegmentOpener} implements the rules.
+ * The flow of one attempt to open a segment. {@link PartitionLog} starts the attempt and passes it
+ * all answers. The abstract methods are the rules, and {@link ReferenceSegmentOpener} implements
+ * them.
+ *
+ * <ol>
+ *   <li>{@link #onChain} receives the chain from Raft, and asks to seal the last segment.
+ *   <li>{@code onSealed} counts the sealed copies, and {@code copy} fetches their last records.
+ *   <li>{@code write} gives these records to the {@link Sequencer} of the new segment.
+ *   <li>{@link #send} asks Raft to replace the chain when enough nodes have stored the records.
+ *   <li>{@link #onReplaced} makes this node the leader if Raft has accepted the new chain.
+ * </ol>
  */
 public abstract class AbstractSegmentOpener implements SegmentOpener {
   private enum Phase {
@@ -96,8 +105,8 @@ public abstract class AbstractSegmentOpener implements SegmentOpener {
    * @param chain the chain for which this node decided to open a segment
    * @param first the LSN of the first record if the log has no segment yet
    * @param nodes returns the nodes that vote in the cluster now
-   * @param rules the reference's or a student's
-   * @param sequencers creates the reference's or a student's sequencer
+   * @param rules says how many copies are enough, and builds the next chain
+   * @param sequencers creates the writer of the new segment
    */
   protected AbstractSegmentOpener(
       LogConfig config,
@@ -122,53 +131,7 @@ public abstract class AbstractSegmentOpener implements SegmentOpener {
     this.sequencers = sequencers;
   }
 
-  /**
-   * Returns whether an answer to a seal request counts as one of the sealed copies of the last
-   * segment.
-   *
-   * <p>A copy must never count if it can still grow, or if it may lack records that its node has
-   * acknowledged.
-   *
-   * <p>You can use {@code answer.getSealed()} and {@code last.isOn(node, disk)}.
-   *
-   * @param disk the id of the disk that the node {@code from} has now
-   */
-  protected abstract boolean isFinal(Segment last, String from, long disk, Sealed answer);
-
-  /**
-   * Returns the LSN at which the new segment begins. Earlier records stay in the last segment, and
-   * later ones are copied, so a higher result saves work. After an operator has recovered a cluster
-   * from a single node, the commit of the only copy can be below the base of its segment, or above
-   * its tail.
-   *
-   * <p>A record must never stay behind unless it is certainly on enough copies. The new segment
-   * never begins before the last one, or leaves a gap after the records that exist.
-   *
-   * <p>You can use {@link #sealed}, whose answers have {@code Sealed.getCommit()}, and also {@code
-   * tail()} and {@code last.base()}.
-   */
-  protected abstract long firstToCopy(Segment last);
-
-  /**
-   * Returns the LSN after the last record that the new leader takes over from the last segment.
-   *
-   * <p>A record that the old leader may have acknowledged must never be lost.
-   *
-   * <p>You can use {@link #sealed}, which is not empty, and whose answers have {@code
-   * Sealed.getTail()}.
-   */
-  protected abstract long tail();
-
-  /**
-   * Returns the LSN below which the chain no longer needs its segments, because snapshots can
-   * replace them. Returns 0 if too few nodes have answered.
-   *
-   * <p>A record must never be left on fewer nodes than its commit needed.
-   *
-   * <p>You can use {@code copiesToCommit()} and {@link #sealed}, whose answers have {@code
-   * Sealed.getInSnapshots()}.
-   */
-  protected abstract long inSnapshots();
+  // The chain or a message arrives
 
   @Override
   public void onChain(LogStep step, Chain read) {
@@ -205,16 +168,19 @@ public abstract class AbstractSegmentOpener implements SegmentOpener {
     }
   }
 
-  /** Returns whether a copy of the new segment waits for records that are on their way. */
-  private boolean isReceiving(Stored answer) {
-    return answer.getState() == Stored.State.OPEN
-        && !answer.getGap()
-        && answer.getUnsynced() == 0
-        && answer.getTail() < sequencer().tail();
-  }
+  // The attempt seals the last segment, and copies its end to the new one
 
-  private boolean isLast(SegmentMessage message) {
-    return chain.isLast(message.getSegment());
+  /**
+   * Asks the copies of the last segment to be sealed. The own copy is the last one, so that a
+   * failed attempt leaves it open if possible (SO-2).
+   */
+  private void seal(LogStep step, Segment last) {
+    askedAt = step.now();
+    for (String node : last.disks().keySet()) {
+      if (!sealed.containsKey(node) && (!node.equals(self) || isOwnTurn(last))) {
+        sendSeal(step, node, last);
+      }
+    }
   }
 
   private void onSealed(LogStep step, String from, long disk, Sealed answer) {
@@ -249,22 +215,20 @@ public abstract class AbstractSegmentOpener implements SegmentOpener {
     request = new RecordRequest(step, source(step), partition, last.id(), next, tail);
   }
 
-  /** Returns a node with the longest sealed copy, if possible one whose large messages arrive. */
-  private String source(LogStep step) {
-    long tail = tail();
-    List<String> longest =
-        sealed.entrySet().stream()
-            .filter(copy -> copy.getValue().getTail() == tail)
-            .map(copy -> copy.getKey())
-            .toList();
-    return longest.stream()
-        .filter(node -> !isStalled(step, node))
-        .findFirst()
-        .orElse(longest.get(0));
-  }
-
-  private boolean isStalled(LogStep step, String from) {
-    return step.stalledLinks().contains(new StalledLink(from, self));
+  private void onRecords(LogStep step, Records records) {
+    if (records.getFirst() != base + rest.size()) {
+      return;
+    }
+    if (records.getRecordsCount() > 0) {
+      progressedAt = step.now();
+      rest.addAll(records.getRecordsList());
+      copy(step, chain.last().orElseThrow());
+    } else if (records.getDelayed() && request != null) {
+      progressedAt = step.now();
+      request.announced(step);
+    } else {
+      request = null; // the request or its answer was lost
+    }
   }
 
   /**
@@ -285,48 +249,13 @@ public abstract class AbstractSegmentOpener implements SegmentOpener {
     seal(step, last);
   }
 
-  private void onRecords(LogStep step, Records records) {
-    if (records.getFirst() != base + rest.size()) {
-      return;
-    }
-    if (records.getRecordsCount() > 0) {
-      progressedAt = step.now();
-      rest.addAll(records.getRecordsList());
-      copy(step, chain.last().orElseThrow());
-    } else if (records.getDelayed() && request != null) {
-      progressedAt = step.now();
-      request.announced(step);
-    } else {
-      request = null; // the request or its answer was lost
-    }
-  }
-
   private void write(long base) {
     this.base = base;
     phase = Phase.WRITE;
     sequencer = sequencers.create(config, partition, id, chain, base, rest, nodes);
   }
 
-  @Override
-  public void onReplaced(LogStep step, Chain next, Replaced answer) {
-    if (phase != Phase.REPLACE || !next.isLast(id)) {
-      return;
-    }
-    if (answer == Replaced.YES) {
-      lead(step, requireNonNull(proposed));
-    } else {
-      phase = Phase.CHECK;
-      step.readChain(partition);
-    }
-  }
-
-  private void lead(LogStep step, Segment segment) {
-    if (!chain.isLast(id)) {
-      chain = longer;
-    }
-    sequencer().lead(segment, step.now());
-    outcome = Outcome.LEADS;
-  }
+  // The turn ends: repeat requests, send the records, and replace the chain
 
   @Override
   public void send(LogStep step) {
@@ -350,17 +279,93 @@ public abstract class AbstractSegmentOpener implements SegmentOpener {
     }
   }
 
-  /**
-   * Asks the copies of the last segment to be sealed. The own copy is the last one, so that a
-   * failed attempt leaves it open if possible (SO-2).
-   */
-  private void seal(LogStep step, Segment last) {
-    askedAt = step.now();
-    for (String node : last.disks().keySet()) {
-      if (!sealed.containsKey(node) && (!node.equals(self) || isOwnTurn(last))) {
-        sendSeal(step, node, last);
-      }
+  private void replaceChain(LogStep step) {
+    phase = Phase.REPLACE;
+    step.replaceChain(partition, chain, longer);
+  }
+
+  // Raft answers whether it has replaced the chain
+
+  @Override
+  public void onReplaced(LogStep step, Chain next, Replaced answer) {
+    if (phase != Phase.REPLACE || !next.isLast(id)) {
+      return;
     }
+    if (answer == Replaced.YES) {
+      lead(step, requireNonNull(proposed));
+    } else {
+      phase = Phase.CHECK;
+      step.readChain(partition);
+    }
+  }
+
+  private void lead(LogStep step, Segment segment) {
+    if (!chain.isLast(id)) {
+      chain = longer;
+    }
+    sequencer().lead(segment, step.now());
+    outcome = Outcome.LEADS;
+  }
+
+  // The rules, which ReferenceSegmentOpener implements
+
+  /**
+   * Returns whether an answer to a seal request counts as one of the sealed copies of the last
+   * segment.
+   *
+   * <p>A copy must never count if it can still grow, or if it may lack records that its node has
+   * acknowledged.
+   *
+   * <p>An implementation can use {@code answer.getSealed()} and {@code last.isOn(node, disk)}.
+   *
+   * @param disk the id of the disk that the node {@code from} has now
+   */
+  protected abstract boolean isFinal(Segment last, String from, long disk, Sealed answer);
+
+  /**
+   * Returns the LSN at which the new segment begins. Earlier records stay in the last segment, and
+   * later ones are copied, so a higher result saves work. After an operator has recovered a cluster
+   * from a single node, the commit of the only copy can be below the base of its segment, or above
+   * its tail.
+   *
+   * <p>A record must never stay behind unless it is certainly on enough copies. The new segment
+   * never begins before the last one, or leaves a gap after the records that exist.
+   *
+   * <p>An implementation can use {@link #sealed}, whose answers have {@code Sealed.getCommit()},
+   * and also {@code tail()} and {@code last.base()}.
+   */
+  protected abstract long firstToCopy(Segment last);
+
+  /**
+   * Returns the LSN after the last record that the new leader takes over from the last segment.
+   *
+   * <p>A record that the old leader may have acknowledged must never be lost.
+   *
+   * <p>An implementation can use {@link #sealed}, which is not empty, and whose answers have {@code
+   * Sealed.getTail()}.
+   */
+  protected abstract long tail();
+
+  /**
+   * Returns the LSN below which the chain no longer needs its segments, because snapshots can
+   * replace them. Returns 0 if too few nodes have answered.
+   *
+   * <p>A record must never be left on fewer nodes than its commit needed.
+   *
+   * <p>An implementation can use {@code copiesToCommit()} and {@link #sealed}, whose answers have
+   * {@code Sealed.getInSnapshots()}.
+   */
+  protected abstract long inSnapshots();
+
+  // Helpers
+
+  /** Returns how many nodes must have a record. */
+  protected final int copiesToCommit() {
+    return Math.max(rules.copiesToCommit(nodes.get().size()), config.minCopies());
+  }
+
+  private boolean isLast(SegmentMessage message) {
+    return chain.isLast(message.getSegment());
   }
 
   /** Returns whether this node's own copy is the only one that is missing. */
@@ -378,9 +383,30 @@ public abstract class AbstractSegmentOpener implements SegmentOpener {
     return SegmentMessage.newBuilder().setPartition(partition).setSegment(segment.id());
   }
 
-  /** Returns how many nodes must have a record. */
-  protected final int copiesToCommit() {
-    return Math.max(rules.copiesToCommit(nodes.get().size()), config.minCopies());
+  /** Returns a node with the longest sealed copy, if possible one whose large messages arrive. */
+  private String source(LogStep step) {
+    long tail = tail();
+    List<String> longest =
+        sealed.entrySet().stream()
+            .filter(copy -> copy.getValue().getTail() == tail)
+            .map(copy -> copy.getKey())
+            .toList();
+    return longest.stream()
+        .filter(node -> !isStalled(step, node))
+        .findFirst()
+        .orElse(longest.get(0));
+  }
+
+  private boolean isStalled(LogStep step, String from) {
+    return step.stalledLinks().contains(new StalledLink(from, self));
+  }
+
+  /** Returns whether a copy of the new segment waits for records that are on their way. */
+  private boolean isReceiving(Stored answer) {
+    return answer.getState() == Stored.State.OPEN
+        && !answer.getGap()
+        && answer.getUnsynced() == 0
+        && answer.getTail() < sequencer().tail();
   }
 
   /** Returns whether enough nodes have all records, and the others have had their grace time. */
@@ -411,10 +437,7 @@ public abstract class AbstractSegmentOpener implements SegmentOpener {
     return new Segment(id, epoch, base, self, copies, sequencer().completeCopies());
   }
 
-  private void replaceChain(LogStep step) {
-    phase = Phase.REPLACE;
-    step.replaceChain(partition, chain, longer);
-  }
+  // Queries
 
   @Override
   public Optional<Outcome> outcome() {

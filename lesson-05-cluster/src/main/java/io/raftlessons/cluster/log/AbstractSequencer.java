@@ -18,8 +18,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that a sequencer needs besides its rules: the records in memory, the messages to the
- * copies, and when the segment must be replaced. {@link ReferenceSequencer} implements the rules.
+ * The flow of the writer of one segment. The abstract methods are the rules, and {@link
+ * ReferenceSequencer} implements them.
+ *
+ * <ul>
+ *   <li>{@link #append} gives a record its LSN, and keeps the record in memory.
+ *   <li>{@link #onStored} records the answer of a copy in its {@code CopyProgress}.
+ *   <li>{@link PartitionLog} calls {@link #send(LogStep)} at the end of each turn. That method
+ *       commits what {@link #highestOfEnough} allows, and sends each copy its next records.
+ *   <li>{@link #read} answers by lease, or leaves the read to {@link #await} and {@link
+ *       #answerReads}.
+ *   <li>{@link #mustBeReplaced} decides when the leader needs a new segment.
+ * </ul>
  */
 public abstract class AbstractSequencer implements Sequencer {
   // The next four times limit how often a new segment interrupts the clients.
@@ -102,7 +112,7 @@ public abstract class AbstractSequencer implements Sequencer {
    * @param chain the chain that this segment will extend
    * @param rest the first records of the segment, copied from the segment before
    * @param nodes returns the nodes that vote in the cluster now
-   * @param rules the reference's or a student's
+   * @param rules says how many sealed copies depose this writer
    */
   protected AbstractSequencer(
       LogConfig config,
@@ -126,55 +136,7 @@ public abstract class AbstractSequencer implements Sequencer {
     uncommittedBytes = records.bytes();
   }
 
-  /**
-   * Returns how far the segment has got, judged by as many copies as a commit needs. {@code value}
-   * returns how far one copy has got, as an LSN or a time. If too few copies count, the result is
-   * {@code Long.MIN_VALUE / 2}.
-   *
-   * <p>The result must never be a value that too few copies have reached, or rely on a copy that
-   * the chain does not name.
-   *
-   * <p>You can use {@code counted()} (the copies that the chain names) and {@code
-   * led.copiesToCommit()}. {@link #led} is null until this node leads.
-   */
-  protected abstract long highestOfEnough(ToLongFunction<CopyProgress> value);
-
-  /**
-   * Takes a read for which this node must first find out whether it still leads. {@link
-   * #answerReads} answers the read later.
-   *
-   * <p>A read must never miss a record that was committed when it arrived, and should not have to
-   * wait for the next heartbeat.
-   *
-   * <p>You can use {@link #reads}, {@code new PendingRead(since, index, ready)}, the field {@code
-   * commit}, {@code step.now()} and {@link #copies}, whose values have {@code
-   * CopyProgress.sendSoon()}.
-   */
-  protected abstract void await(LogStep step, LongConsumer ready);
-
-  /**
-   * Answers all waiting reads that are safe by now. The function {@code PendingRead.ready()} of a
-   * read takes its {@code PendingRead.index()}. A message that leaves at the time of a read's
-   * arrival counts as sent after the read.
-   *
-   * <p>A read must never be answered twice, or if another node may have been the leader when it
-   * arrived.
-   *
-   * <p>You can use {@link #reads}, {@code PendingRead.since()} and {@code confirmedAt()}.
-   */
-  @Override
-  public abstract void answerReads();
-
-  /**
-   * Returns up to which time the answers of the copies prove that this node was the leader.
-   *
-   * <p>The result must never be a time at which another node may already have opened a segment.
-   *
-   * <p>You can use {@code highestOfEnough(value)} and the fields of {@code CopyProgress}, such as
-   * {@code CopyProgress.sentAt} and {@code CopyProgress.openAt}.
-   */
-  @Override
-  public abstract long confirmedAt();
+  // A record, a read or the answer of a copy arrives
 
   @Override
   public OptionalLong append(ByteString record) {
@@ -188,6 +150,17 @@ public abstract class AbstractSequencer implements Sequencer {
     records.add(record);
     uncommittedBytes += record.size();
     return OptionalLong.of(records.tail() - 1);
+  }
+
+  @Override
+  public void read(LogStep step, long leaseNanos, LongConsumer ready) {
+    if (!leads()) {
+      ready.accept(NOT_LEADER);
+    } else if (step.now() - confirmedAt() < leaseNanos) {
+      ready.accept(commit);
+    } else {
+      await(step, ready);
+    }
   }
 
   @Override
@@ -215,6 +188,30 @@ public abstract class AbstractSequencer implements Sequencer {
     }
   }
 
+  // Leadership begins or ends
+
+  @Override
+  public void lead(Segment segment, long now) {
+    led = segment;
+    mustCount = true;
+    ledSince = now;
+    committedAt = now;
+  }
+
+  @Override
+  public void includeNonvoters(Supplier<? extends Collection<String>> nonvoters) {
+    this.nonvoters = nonvoters;
+  }
+
+  @Override
+  public void refuseReads() {
+    while (!reads.isEmpty()) {
+      reads.remove().ready().accept(NOT_LEADER);
+    }
+  }
+
+  // The turn ends: commit, and send records or heartbeats
+
   @Override
   public void send(LogStep step) {
     runningTime = step.runningTime();
@@ -237,10 +234,6 @@ public abstract class AbstractSequencer implements Sequencer {
       send(step, node, progressOf(node, step)); // SQ-8
     }
     dropRecords();
-  }
-
-  private CopyProgress progressOf(String node, LogStep step) {
-    return copies.computeIfAbsent(node, n -> new CopyProgress(base, step.now()));
   }
 
   /** Advances the commit, and updates the values that depend on the answers of the copies. */
@@ -267,16 +260,6 @@ public abstract class AbstractSequencer implements Sequencer {
             || runningTime - quorumHeardAt > config.electionTimeoutNanos()); // SQ-4
   }
 
-  /** Returns the copies that count. The copy on another disk than before does not (SQ-1). */
-  final Stream<CopyProgress> counted() {
-    Segment current = led;
-    return current == null
-        ? Stream.empty()
-        : copies.entrySet().stream()
-            .filter(copy -> current.isOn(copy.getKey(), copy.getValue().disk))
-            .map(copy -> copy.getValue());
-  }
-
   /**
    * Sends a node its next records, or a heartbeat. No timer repeats records, because they may still
    * be on their way. Each message follows the records before it, so the copy reports a gap if they
@@ -299,23 +282,6 @@ public abstract class AbstractSequencer implements Sequencer {
     }
   }
 
-  /** Returns whether the records that a copy still has to be sent are in memory. */
-  private boolean canServe(CopyProgress copy) {
-    return copy.next >= records.first();
-  }
-
-  /**
-   * Returns the commit that a node is told. A node fetches the committed records that it lacks from
-   * other nodes, so it must not learn of records that this writer is about to send. A node with a
-   * slow disk does learn of them, so that its state machine need not wait for that disk.
-   *
-   * @param sent the LSN after the last record that the node has been sent
-   */
-  private long commitFor(CopyProgress copy, long sent) {
-    boolean waitsForLink = copy.isOpen() && canServe(copy) && !copy.waitsForDisk;
-    return waitsForLink ? Math.min(commit, sent) : commit;
-  }
-
   private void store(LogStep step, String node, CopyProgress copy, List<ByteString> next) {
     copy.commit = commitFor(copy, copy.next + next.size());
     Store store =
@@ -336,6 +302,97 @@ public abstract class AbstractSequencer implements Sequencer {
             .setStore(store)
             .build());
     copy.sent(next.size(), step.now());
+  }
+
+  // The rules, which ReferenceSequencer implements
+
+  /**
+   * Returns how far the segment has got, judged by as many copies as a commit needs. {@code value}
+   * returns how far one copy has got, as an LSN or a time. If too few copies count, the result is
+   * {@code Long.MIN_VALUE / 2}.
+   *
+   * <p>The result must never be a value that too few copies have reached, or rely on a copy that
+   * the chain does not name.
+   *
+   * <p>An implementation can use {@code counted()} (the copies that the chain names) and {@code
+   * led.copiesToCommit()}. {@link #led} is null until this node leads.
+   */
+  protected abstract long highestOfEnough(ToLongFunction<CopyProgress> value);
+
+  /**
+   * Takes a read for which this node must first find out whether it still leads. {@link
+   * #answerReads} answers the read later.
+   *
+   * <p>A read must never miss a record that was committed when it arrived, and should not have to
+   * wait for the next heartbeat.
+   *
+   * <p>An implementation can use {@link #reads}, {@code new PendingRead(since, index, ready)}, the
+   * field {@code commit}, {@code step.now()} and {@link #copies}, whose values have {@code
+   * CopyProgress.sendSoon()}.
+   */
+  protected abstract void await(LogStep step, LongConsumer ready);
+
+  /**
+   * Answers all waiting reads that are safe by now. The function {@code PendingRead.ready()} of a
+   * read takes its {@code PendingRead.index()}. A message that leaves at the time of a read's
+   * arrival counts as sent after the read.
+   *
+   * <p>A read must never be answered twice, or if another node may have been the leader when it
+   * arrived.
+   *
+   * <p>An implementation can use {@link #reads}, {@code PendingRead.since()} and {@code
+   * confirmedAt()}.
+   */
+  @Override
+  public abstract void answerReads();
+
+  /**
+   * Returns up to which time the answers of the copies prove that this node was the leader.
+   *
+   * <p>The result must never be a time at which another node may already have opened a segment.
+   *
+   * <p>An implementation can use {@code highestOfEnough(value)} and the fields of {@code
+   * CopyProgress}, such as {@code CopyProgress.sentAt} and {@code CopyProgress.openAt}.
+   */
+  @Override
+  public abstract long confirmedAt();
+
+  // Helpers
+
+  /** Returns the copies that count. The copy on another disk than before does not (SQ-1). */
+  final Stream<CopyProgress> counted() {
+    Segment current = led;
+    return current == null
+        ? Stream.empty()
+        : copies.entrySet().stream()
+            .filter(copy -> current.isOn(copy.getKey(), copy.getValue().disk))
+            .map(copy -> copy.getValue());
+  }
+
+  private CopyProgress progressOf(String node, LogStep step) {
+    return copies.computeIfAbsent(node, n -> new CopyProgress(base, step.now()));
+  }
+
+  /** Returns whether the records that a copy still has to be sent are in memory. */
+  private boolean canServe(CopyProgress copy) {
+    return copy.next >= records.first();
+  }
+
+  /**
+   * Returns the commit that a node is told. A node fetches the committed records that it lacks from
+   * other nodes, so it must not learn of records that this writer is about to send. A node with a
+   * slow disk does learn of them, so that its state machine need not wait for that disk.
+   *
+   * @param sent the LSN after the last record that the node has been sent
+   */
+  private long commitFor(CopyProgress copy, long sent) {
+    boolean waitsForLink = copy.isOpen() && canServe(copy) && !copy.waitsForDisk;
+    return waitsForLink ? Math.min(commit, sent) : commit;
+  }
+
+  @Override
+  public void announceCommit() {
+    announced = commit;
   }
 
   /** Drops the committed records that no node can use, and the oldest ones if memory is short. */
@@ -369,35 +426,7 @@ public abstract class AbstractSequencer implements Sequencer {
         && commit - copy.acknowledged <= config.maxUncommittedRecords();
   }
 
-  @Override
-  public SortedMap<String, Long> completeCopies() {
-    SortedMap<String, Long> complete = new TreeMap<>();
-    copies.forEach(
-        (node, copy) -> {
-          if (copy.isOpen() && copy.acknowledged == records.tail()) {
-            complete.put(node, copy.disk);
-          }
-        });
-    return complete;
-  }
-
-  @Override
-  public void lead(Segment segment, long now) {
-    led = segment;
-    mustCount = true;
-    ledSince = now;
-    committedAt = now;
-  }
-
-  @Override
-  public void includeNonvoters(Supplier<? extends Collection<String>> nonvoters) {
-    this.nonvoters = nonvoters;
-  }
-
-  @Override
-  public boolean leads() {
-    return led != null && !deposed;
-  }
+  // The choice of a new segment or another leader; a first reading can skip it
 
   @Override
   public boolean mustBeReplaced(long now) {
@@ -441,6 +470,11 @@ public abstract class AbstractSequencer implements Sequencer {
     return isOverloaded || (copy.beganLate && missedBefore) ? RETRY_AGE_NANOS : MIN_AGE_NANOS;
   }
 
+  /** Returns whether a node has a copy that counts, and can still get the records that it lacks. */
+  private boolean keepsUp(Segment current, String node, CopyProgress copy) {
+    return current.isOn(node, copy.disk) && canServe(copy);
+  }
+
   @Override
   public boolean canTakeOver(String node, long now) {
     CopyProgress copy = copies.get(node);
@@ -461,27 +495,11 @@ public abstract class AbstractSequencer implements Sequencer {
         || (copy.next >= commit && now - copy.storedAt <= config.electionTimeoutNanos());
   }
 
-  /** Returns whether a node has a copy that counts, and can still get the records that it lacks. */
-  private boolean keepsUp(Segment current, String node, CopyProgress copy) {
-    return current.isOn(node, copy.disk) && canServe(copy);
-  }
+  // Queries
 
   @Override
-  public void read(LogStep step, long leaseNanos, LongConsumer ready) {
-    if (!leads()) {
-      ready.accept(NOT_LEADER);
-    } else if (step.now() - confirmedAt() < leaseNanos) {
-      ready.accept(commit);
-    } else {
-      await(step, ready);
-    }
-  }
-
-  @Override
-  public void refuseReads() {
-    while (!reads.isEmpty()) {
-      reads.remove().ready().accept(NOT_LEADER);
-    }
+  public boolean leads() {
+    return led != null && !deposed;
   }
 
   @Override
@@ -490,12 +508,19 @@ public abstract class AbstractSequencer implements Sequencer {
   }
 
   @Override
-  public void announceCommit() {
-    announced = commit;
+  public long tail() {
+    return records.tail();
   }
 
   @Override
-  public long tail() {
-    return records.tail();
+  public SortedMap<String, Long> completeCopies() {
+    SortedMap<String, Long> complete = new TreeMap<>();
+    copies.forEach(
+        (node, copy) -> {
+          if (copy.isOpen() && copy.acknowledged == records.tail()) {
+            complete.put(node, copy.disk);
+          }
+        });
+    return complete;
   }
 }

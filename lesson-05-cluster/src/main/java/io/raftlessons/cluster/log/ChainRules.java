@@ -8,7 +8,7 @@ public interface ChainRules {
    *
    * <p>Two groups of nodes that cannot reach each other must never both have enough copies.
    *
-   * <p>You can use the parameter, and need nothing else.
+   * <p>An implementation needs only the parameter.
    *
    * @param nodes the number of nodes that vote in the cluster
    */
@@ -21,8 +21,8 @@ public interface ChainRules {
    * <p>Afterwards the old writer must never commit another record, and no committed record may be
    * missing from all sealed copies.
    *
-   * <p>You can use {@code segment.disks()}, which has one entry for each copy, and {@code
-   * segment.copiesToCommit()}, which need not be a majority.
+   * <p>An implementation can use {@code segment.disks()}, which has one entry for each copy, and
+   * {@code segment.copiesToCommit()}, which need not be a majority.
    */
   int copiesToSeal(Segment segment);
 
@@ -32,8 +32,9 @@ public interface ChainRules {
    *
    * <p>The chain must never keep a segment in which no record is left to read.
    *
-   * <p>You can use {@code chain.segments()}, which cannot be modified, {@code chain.last()}, {@code
-   * chain.version()}, {@code Segment.base()} and {@code new Chain(version, segments)}.
+   * <p>An implementation can use {@code chain.segments()}, which cannot be modified, {@code
+   * chain.last()}, {@code chain.version()}, {@code Segment.base()} and {@code new Chain(version,
+   * segments)}.
    */
   Chain extended(Chain chain, Segment next);
 
@@ -43,8 +44,8 @@ public interface ChainRules {
    *
    * <p>The chain must never lose its open segment, or a record that snapshots lack.
    *
-   * <p>You can use {@code chain.segments()}, {@code chain.endOf(segment)}, {@code chain.version()}
-   * and {@code new Chain(version, segments)}.
+   * <p>An implementation can use {@code chain.segments()}, {@code chain.endOf(segment)}, {@code
+   * chain.version()} and {@code new Chain(version, segments)}.
    *
    * @param lsn enough nodes have all records below this LSN in their snapshots
    */

@@ -13,8 +13,8 @@ public interface LeaderWatch {
    *
    * <p>A node that is stuck in its attempt must never keep this node waiting for ever.
    *
-   * <p>You can use the fields {@code waitsSince}, the time at which this node began to wait, and
-   * {@code lastAttempt}, the newest attempt that it has heard of.
+   * <p>An implementation can use the fields {@code waitsSince}, the time at which this node began
+   * to wait, and {@code lastAttempt}, the newest attempt that it has heard of.
    *
    * @param attempt names the sender, the segment and the step of the opening. A repeated message
    *     has the same text
@@ -28,7 +28,7 @@ public interface LeaderWatch {
    *
    * <p>A node must never wait without a limit.
    *
-   * <p>You can use the field {@code waitsSince} and {@code delay.nanos()}.
+   * <p>An implementation can use the field {@code waitsSince} and {@code delay.nanos()}.
    *
    * @param behind whether this node lacks committed records
    */

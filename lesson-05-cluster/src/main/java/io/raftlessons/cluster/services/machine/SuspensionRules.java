@@ -13,7 +13,7 @@ public interface SuspensionRules {
    *
    * <p>A handler that is replayed must never see another result than it saw the first time.
    *
-   * <p>You can use {@code arrived.get(id)}, which returns null for an unknown id.
+   * <p>An implementation can use {@code arrived.get(id)}, which returns null for an unknown id.
    *
    * @param arrived for each notification in the journal, the index of its latest entry
    * @param id the id of the notification with the result
@@ -27,7 +27,7 @@ public interface SuspensionRules {
    * <p>An invocation must never sleep on while a result that it waits for is there, and never be
    * woken again and again by the same notification.
    *
-   * <p>You can use {@code arrived.get(id)}, which returns null for an unknown id.
+   * <p>An implementation can use {@code arrived.get(id)}, which returns null for an unknown id.
    *
    * @param arrived for each notification in the journal, the index of its latest entry
    * @param awaited the ids of the notifications that the service waits for
@@ -42,7 +42,7 @@ public interface SuspensionRules {
    * <p>An invocation must never miss a notification with which it can continue, or run for one that
    * is of no use to it yet.
    *
-   * <p>You can use the parameters, and need nothing else.
+   * <p>An implementation needs only the parameters.
    *
    * @param awaited the ids of the notifications that the service waits for
    * @param id the id of the notification that has just arrived
