@@ -17,6 +17,10 @@ import org.jspecify.annotations.Nullable;
  * inputs and returns effects, and uses no thread, clock, disk or network. The rest of Raft is in
  * its parts. The core refuses changes that Raft never makes, such as a second vote in a term.
  *
+ * <p>Each input is one turn, which {@code run} carries out. For a message, {@code Work.receive}
+ * applies the {@link TermRule} and calls the part that handles this kind. Then every part gets
+ * {@link Part#endOfStep}, and the {@link Driver} carries out the effects.
+ *
  * <p>Only one event loop may use a core. Every entry point takes the current time, which must never
  * go backwards.
  */
@@ -30,7 +34,8 @@ public final class RaftCore {
 
   /**
    * The hard state as last written or about to be written, except for term and vote, which are in
-   * the fields above.
+   * the fields above. The rest identifies this disk and its group. The core only saves and sends
+   * these values for lesson 3, so a reader of lesson 1 can skip them.
    */
   private HardState disk;
 
@@ -102,7 +107,10 @@ public final class RaftCore {
     return run(now, call::accept);
   }
 
-  /** Returns whether a part must refuse commands only because of this leader's own disk. */
+  /**
+   * Returns whether a part must refuse commands only because of this leader's own disk. The driver
+   * asks this while a sync is slow. No part of lesson 1 accepts commands.
+   */
   boolean refusesBecauseOfDisk() {
     return parts.stream().anyMatch(Part::refusesBecauseOfDisk);
   }
@@ -397,6 +405,9 @@ public final class RaftCore {
       votedFor = candidate;
     }
 
+    // Only lesson 3 calls the next three methods. They are here because the core owns the hard
+    // state, in which their values are saved together with the term and the vote.
+
     @Override
     public void refuseDisk(String why) {
       disk = disk.toBuilder().setRefused(why).build();
@@ -436,6 +447,8 @@ public final class RaftCore {
       if (role() == Role.LEADER && TermRule.fromLeader(body.getBodyCase())) {
         heardAt.putIfAbsent(to, termStartedAt); // so that its answers are recorded, too
       }
+      // Storage, life and group are the ids of this disk, of this start of the server, and of its
+      // group. With them, lesson 3 detects a sender that has lost its votes or is a stranger.
       body.setFrom(self())
           .setTo(to)
           .setCluster(config.cluster())

@@ -80,11 +80,16 @@ public interface Step {
   /** Sends a message when everything that this server has decided so far is durable. */
   void sendAfterSync(String to, Envelope.Builder body);
 
+  /**
+   * Asks the {@link Driver} for an effect after this turn. The declaration of each effect names the
+   * class that acts on it.
+   */
   void emit(Effect effect);
 
   /**
    * Queues an event for every part that implements {@code listener}. The event is delivered after
-   * the running method has returned, so the state does not change in the middle of that method.
+   * the running method has returned, so the state does not change in the middle of that method. The
+   * declaration of each event names the parts that act on it.
    */
   <L> void tell(Class<L> listener, Consumer<L> event);
 
@@ -95,15 +100,21 @@ public interface Step {
   void enterTerm(long term);
 
   /**
-   * Marks this server's disk as unusable. The server stops when the mark is on disk; without the
-   * mark it would use the disk again after a restart. Acknowledgements that this server makes after
-   * this call are never sent.
+   * Marks this server's disk as unusable (lesson 3). The server stops when the mark is on disk;
+   * without the mark it would use the disk again after a restart. Acknowledgements that this server
+   * makes after this call are never sent.
    */
   void refuseDisk(String why);
 
-  /** Records the log index at which this server joined the group; see {@code HardState.joined}. */
+  /**
+   * Saves the log index at which this server was added to a running group (lesson 3). Earlier
+   * configurations may mean a former server with the same id.
+   */
   void joined(long index);
 
-  /** Records the id of this server's group; see {@code HardState.group}. */
+  /**
+   * Saves the id of this server's group (lesson 3). Every message carries that id, so that servers
+   * of two groups can refuse each other.
+   */
   default void joinedGroup(long id) {}
 }

@@ -30,7 +30,8 @@ public interface Election extends Part {
 
   /**
    * Called when this server has stepped down because its entries do not reach a majority. Its log
-   * is the longest one, so it could win again. It leaves the next elections to the other servers.
+   * is the longest one, so it could win again. So {@link AbstractElection#gaveWay} leaves the next
+   * elections to the other servers. In lesson 2, {@code ProgressCheck} reports this event.
    */
   default void gaveWay(Step step) {}
 

@@ -8,16 +8,20 @@ import java.util.List;
 public sealed interface LogEffect extends Effect {
   /**
    * Reports a higher commitIndex, for observers and for callers that wait for the leader to have
-   * room.
+   * room. {@link Replica} lets {@code ClientCalls} retry the waiting proposals.
    */
   record Committed(long commitIndex) implements LogEffect {}
 
-  /** Hands the next committed entries to the state machine, in order and without a gap. */
+  /**
+   * Hands the next committed entries to the state machine, in order and without a gap. {@code
+   * Applier} applies them on the apply loop. Then {@code ProposalCalls} completes their futures,
+   * and {@link Replication#applied} is called.
+   */
   record Apply(List<Entry> entries) implements LogEffect {}
 
   /**
-   * Asks for entries from {@code from} on that are no longer in memory. {@link Replication#loaded}
-   * gets the result.
+   * Asks for entries from {@code from} on that are no longer in memory. {@link Replica} reads them
+   * on the I/O loop, and {@link Replication#loaded} gets the result.
    *
    * @param peer the follower that needs the entries; "" for the state machine
    */

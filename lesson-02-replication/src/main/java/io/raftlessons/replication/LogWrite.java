@@ -4,11 +4,14 @@ import io.raftlessons.core.Effect;
 import io.raftlessons.wire.Entry;
 import java.util.List;
 
-/** A write to the log store. */
+/**
+ * A write to the log store. {@code Replica.LogWriter} passes it to the {@link LogStore}, on the I/O
+ * loop.
+ */
 public sealed interface LogWrite extends Effect.Write {
   /**
    * Replaces the end of the log: removes the entries from {@code from} on and appends these ones,
-   * in one write.
+   * in one write. {@link Replication#persisted} is called when the write is durable.
    *
    * @param sequence the number of this write since the start of the server, from 1
    */

@@ -6,12 +6,14 @@ import io.raftlessons.core.Step;
 public interface PeerListener {
   /**
    * Called when the follower needs entries that are no longer in the leader's log. The leader then
-   * sends it only heartbeats until {@link Replication#snapshotEnded}.
+   * sends it only heartbeats until {@link Replication#snapshotEnded}. In lesson 4, {@code
+   * ReferenceSnapshots.fellBehind} begins to send a snapshot.
    */
   default void fellBehind(Step step, String peer) {}
 
   /**
-   * Called when the leader has deleted entries that a responding follower still needs.
+   * Called when the leader has deleted entries that a responding follower still needs. In lesson 3,
+   * {@code ConfigurationChanges} keeps the cause for the error of a failed AddVoter.
    *
    * @param why the cause and the remedy, in sentences for an operator
    */

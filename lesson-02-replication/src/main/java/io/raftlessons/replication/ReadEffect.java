@@ -2,7 +2,10 @@ package io.raftlessons.replication;
 
 import io.raftlessons.core.Effect;
 
-/** The answer to a request for a read index. */
+/**
+ * The answer to a request for a read index. {@code ReadCalls} receives it, and completes the
+ * caller's future.
+ */
 public sealed interface ReadEffect extends Effect {
   /**
    * The read is confirmed. The state machine may be read when it has applied everything up to

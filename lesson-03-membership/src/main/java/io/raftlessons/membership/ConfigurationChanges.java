@@ -23,6 +23,11 @@ import org.jspecify.annotations.Nullable;
  * The changes of the configuration that a leader was asked for: the waiting ones, the one whose
  * entry is in the log, and new servers that catch up before they get their vote. Each caller gets
  * one answer. A call that repeats an open {@link Change.AddVoter} gets the result of that request.
+ *
+ * <p>{@link #ask} queues a request, {@link #goOn} appends its configuration at the end of a turn,
+ * and {@link #committed} answers the caller. AddVoter takes two entries for a new server. The first
+ * adds a nonvoter, which {@link #catchUp} watches. Then {@link ReferenceMembership#promote} calls
+ * {@link #addVote}, which appends the entry that gives the server its vote.
  */
 final class ConfigurationChanges {
   /** How many calls may wait for their turn, and how many may share one request. */

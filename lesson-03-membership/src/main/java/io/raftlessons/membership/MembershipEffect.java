@@ -9,15 +9,16 @@ import java.util.SortedMap;
  */
 public sealed interface MembershipEffect extends Effect {
   /**
-   * Reports that the newest or the committed configuration has changed, for connections to members
-   * and for displays.
+   * Reports that the newest or the committed configuration has changed. {@link
+   * AbstractMembershipNode} passes the members to the transport and to the observers.
    */
   record ConfigurationChanged(
       Configuration latest, long latestIndex, Configuration committed, long committedIndex)
       implements MembershipEffect {}
 
   /**
-   * Reports that a change has succeeded.
+   * Reports that a change has succeeded. {@link AbstractMembershipNode} completes the caller's
+   * future.
    *
    * @param index the log index of the configuration with the change
    * @param logged false if nothing had to change
@@ -26,7 +27,8 @@ public sealed interface MembershipEffect extends Effect {
       implements MembershipEffect {}
 
   /**
-   * Reports that a change was not made, or only partly.
+   * Reports that a change was not made, or only partly. {@link AbstractMembershipNode} fails the
+   * caller's future.
    *
    * @param index the log index of the configuration to which {@code reached} refers; 0 if none
    * @param leader the id of the leader; "" if unknown
@@ -35,34 +37,41 @@ public sealed interface MembershipEffect extends Effect {
       long requestId, Reason reason, String why, Reached reached, long index, String leader)
       implements MembershipEffect {}
 
-  /** Reports that the leader that was to transfer its leadership is no longer the leader. */
+  /**
+   * Reports that the leader that was to transfer its leadership is no longer the leader. {@link
+   * AbstractMembershipNode} completes the caller's future.
+   */
   record TransferDone(long requestId) implements MembershipEffect {}
 
   /**
    * Reports that a leadership transfer failed, because this server is still the leader or was not
-   * the leader at all.
+   * the leader at all. {@link AbstractMembershipNode} fails the caller's future.
    */
   record TransferFailed(long requestId, Reason reason, String why, String leader)
       implements MembershipEffect {}
 
   /**
    * Reports that this leader has not heard from a member for an election timeout. It is not
-   * repeated until the member was heard again.
+   * repeated until the member was heard again. {@code Observers} informs the program.
    */
   record HeartbeatFailed(String member, long silentNanos) implements MembershipEffect {}
 
-  /** Reports that this leader hears from a member again. */
+  /** Reports that this leader hears from a member again. {@code Observers} informs the program. */
   record HeartbeatResumed(String member) implements MembershipEffect {}
 
   /**
-   * Reports a change in the set of members whose disks this leader refuses.
+   * Reports a change in the set of members whose disks this leader refuses. {@link RefusedMembers}
+   * publishes the set, and reports each new refusal.
    *
    * @param byMember the reason for each refused member; empty when this server is no longer the
    *     leader
    */
   record DisksRefused(SortedMap<String, String> byMember) implements MembershipEffect {}
 
-  /** Reports that the leader of another group has tried to add this server to its group. */
+  /**
+   * Reports that the leader of another group has tried to add this server to its group. {@link
+   * RefusedMembers} logs a warning.
+   */
   record OtherGroup(String leader) implements MembershipEffect {}
 
   /** The reason of a failure. It tells what the caller may conclude. */

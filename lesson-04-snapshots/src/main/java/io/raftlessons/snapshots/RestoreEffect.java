@@ -3,7 +3,10 @@ package io.raftlessons.snapshots;
 import io.raftlessons.core.Effect;
 import io.raftlessons.replication.RaftException;
 
-/** The effects of restoring a snapshot that a user has supplied. */
+/**
+ * The effects of restoring a snapshot that a user has supplied. {@link RestoreCalls} acts on all of
+ * them: it reads the caller's stream, and completes the caller's future.
+ */
 sealed interface RestoreEffect extends Effect {
   /**
    * Asks for the next bytes of the snapshot. {@link Restores#partRead} or {@link Restores#giveUp}

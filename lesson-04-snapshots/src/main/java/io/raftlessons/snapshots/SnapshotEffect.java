@@ -11,8 +11,8 @@ import java.util.Locale;
  */
 public sealed interface SnapshotEffect extends Effect {
   /**
-   * Asks for bytes of a snapshot that this server is sending. The answer is {@link
-   * Snapshots#chunkLoaded} or {@link Snapshots#chunkMissing}.
+   * Asks {@code SnapshotIo} for bytes of a snapshot that this server is sending. The answer is
+   * {@link Snapshots#chunkLoaded} or {@link Snapshots#chunkMissing}.
    *
    * @param offset the position of the first byte, which is before the end of the snapshot
    */
@@ -20,10 +20,10 @@ public sealed interface SnapshotEffect extends Effect {
       implements SnapshotEffect {}
 
   /**
-   * Stores bytes of a snapshot that the leader is sending. The answer is {@link
-   * Snapshots#chunkStored} or {@link Snapshots#storeFailed}. Offset 0 starts a new snapshot, and an
-   * unfinished one is removed. With the last bytes, the snapshot is complete and must be made
-   * durable.
+   * Asks {@code SnapshotIo} to store bytes of a snapshot that the leader is sending. The answer is
+   * {@link Snapshots#chunkStored} or {@link Snapshots#storeFailed}. Offset 0 starts a new snapshot,
+   * and an unfinished one is removed. With the last bytes, the snapshot is complete and must be
+   * made durable.
    */
   record StoreChunk(SnapshotMeta meta, long offset, ByteString data) implements SnapshotEffect {
     /** Returns whether these are the last bytes of the snapshot. */
@@ -43,14 +43,14 @@ public sealed interface SnapshotEffect extends Effect {
   }
 
   /**
-   * Asks for a new snapshot, because there is none that can be sent. If one can be taken, the
-   * answer is {@link Snapshots#taken}.
+   * Asks {@code SnapshotTaker} for a new snapshot, because there is none that can be sent. If one
+   * can be taken, the answer is {@link Snapshots#taken}.
    */
   record TakeAnother() implements SnapshotEffect {}
 
   /**
-   * Replaces the state of the state machine by that of this snapshot. The answer is {@link
-   * Snapshots#restored}.
+   * Replaces the state of the state machine by that of this snapshot. {@code SnapshotIo} passes the
+   * content to the apply loop. The answer is {@link Snapshots#restored}.
    */
   record Restore(SnapshotMeta meta) implements SnapshotEffect {}
 }

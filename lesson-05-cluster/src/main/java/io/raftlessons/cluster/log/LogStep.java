@@ -7,7 +7,8 @@ import java.util.List;
 
 /**
  * Gives the classes of this package the time, the network, the disk and Raft while they process one
- * input. They must not keep a reference to it.
+ * input. They must not keep a reference to it. {@code LogNode} implements this interface, and
+ * carries out the requests.
  */
 public interface LogStep {
   /** Returns a monotonic time in nanoseconds. */
@@ -41,7 +42,10 @@ public interface LogStep {
   /** Sends a message when everything that this node has written so far is on disk. */
   void sendAfterSync(String to, SegmentMessage message);
 
-  /** Writes a change of a copy to this node's copy store, with the next sync. */
+  /**
+   * Writes a change of a copy to this node's copy store, with the next sync. {@link
+   * LogServer#persisted} is called when the change is on disk.
+   */
   void write(CopyChange change);
 
   /**
@@ -51,9 +55,15 @@ public interface LogStep {
    */
   void sendRecords(String to, SegmentMessage request);
 
-  /** Asks Raft for the current chain of a partition. The read is linearizable. */
+  /**
+   * Asks Raft for the current chain of a partition. The read is linearizable. {@link
+   * PartitionLog#onChain} gets the answer.
+   */
   void readChain(int partition);
 
-  /** Asks Raft to replace the chain of a partition if it still is {@code expected}. */
+  /**
+   * Asks Raft to replace the chain of a partition if it still is {@code expected}. {@link
+   * PartitionLog#onReplaced} gets the answer.
+   */
   void replaceChain(int partition, Chain expected, Chain next);
 }

@@ -28,7 +28,10 @@ public final class PartitionLog {
   /** After this many election timeouts without progress, an attempt to open a segment ends. */
   private static final int LONGEST_ATTEMPT = 10;
 
-  /** Receives what this node learns about the log. Called within a step. */
+  /**
+   * Receives what this node learns about the log. Called within a step. In the cluster, {@code
+   * Partition} acts on these events.
+   */
   public interface Listener {
     /** Called with committed records, in order and without gaps. */
     void committed(long first, List<ByteString> records);
