@@ -10,7 +10,8 @@
  * <p>Each tool has a package: {@code lab} (the student's command), {@code exercise} (the student's
  * files), {@code grading} (the score), {@code submissions} (the instructor's grader), {@code bugs}
  * (known bugs), {@code hunt} (the student's tests against these bugs), {@code testrun} (runs single
- * tests), {@code compiler} (compiles in memory), {@code trace} and {@code play} (the pages).
+ * tests), {@code compiler} (compiles in memory), {@code steps} (the chapters' steps), {@code story}
+ * (explains a failure), {@code trace} and {@code play} (the pages).
  *
  * <p>Students' files import {@link io.raftlessons.course.Todo}, and Gradescope starts {@link
  * io.raftlessons.course.GradeSubmission}. These two classes must keep their names.

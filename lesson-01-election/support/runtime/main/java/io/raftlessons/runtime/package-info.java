@@ -1,6 +1,6 @@
 /**
- * The environment of a server: event loops, network and disk. Each part has a real and a simulated
- * implementation.
+ * The environment of a server: event loops, network and disk. This package has their interfaces and
+ * real implementations, and {@code sim} has the simulated ones.
  */
 @NullMarked
 package io.raftlessons.runtime;

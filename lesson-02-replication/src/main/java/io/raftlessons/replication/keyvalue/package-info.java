@@ -1,6 +1,7 @@
 /**
- * The key-value machine, which is the state machine of all lessons and of the cluster. Its client
- * sessions make sure that a command that was sent twice is carried out once (thesis section 6.3).
+ * The key-value machine, which is the state machine of the simulations from lesson 2 on, and of the
+ * cluster's built-in services. Its client sessions make sure that a command that was sent twice is
+ * carried out once (thesis section 6.3).
  */
 @NullMarked
 package io.raftlessons.replication.keyvalue;

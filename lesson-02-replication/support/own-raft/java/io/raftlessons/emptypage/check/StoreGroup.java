@@ -158,7 +158,10 @@ public final class StoreGroup {
     isFollowerCutOff = true;
   }
 
-  /** Lets the follower lead. If it was cut off, it first restores the leader's snapshot. */
+  /**
+   * Swaps the roles of the two stores. A follower that was cut off has missed commands, so that
+   * follower first restores a snapshot of the old leader.
+   */
   public void changeLeader() {
     if (isFollowerCutOff) {
       follower.restore(snapshotFor(follower + " restores a new snapshot of " + leader));

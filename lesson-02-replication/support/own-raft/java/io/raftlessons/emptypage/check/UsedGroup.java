@@ -16,7 +16,11 @@ final class UsedGroup {
   /** Terms just below those at which a cache of boxed numbers, a digit or a narrow type ends. */
   private static final List<Integer> LARGE_TERMS = List.of(8, 98, 126, 130, 254, 32_766, 65_534);
 
-  /** Ids that begin alike, and ids that are equal modulo 1,000 and modulo 65,536. */
+  /**
+   * Client ids that a faulty store confuses. The first list catches a store that matches ids by a
+   * prefix or joins them to other numbers as text. The second catches a store that keeps an id
+   * modulo 1,000 or in 16 bits.
+   */
   private static final List<List<Integer>> LARGE_CLIENTS =
       List.of(List.of(1, 11, 111, 1_111), List.of(200, 8_192_200, 16_384_200, 2_048_000_200));
 

@@ -61,7 +61,10 @@ public final class Experiments {
     return Goal.values()[rule.variant().orElseThrow().failedStage() - 1];
   }
 
-  /** Returns whether the {@link #story} of a rule ends in the harm, so that none is searched. */
+  /**
+   * Returns whether the {@link #story} of a rule already shows the damage that a user would notice,
+   * as it does for the ingress and the archive. The caller then needs no separate {@link #harm}.
+   */
   public boolean storyEndsInHarm(Mark rule) {
     return !goal(rule).hasRaft();
   }

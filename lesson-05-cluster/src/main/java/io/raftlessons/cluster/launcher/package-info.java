@@ -1,4 +1,4 @@
-/** The {@code cluster} command, which runs a cluster's nodes on one machine. */
+/** The {@code cluster} command, which starts nodes, and inspects and changes a running cluster. */
 @NullMarked
 package io.raftlessons.cluster.launcher;
 

@@ -10,8 +10,11 @@ import java.util.SplittableRandom;
 import java.util.function.Function;
 
 /**
- * Gives each number a plan: first those without events, then each event at each request that the
- * solution sends, and then samples with several events. The first failure is therefore short.
+ * Chooses the plan for each numbered run of the archive's checker. A plan says which events, such
+ * as a crash or a lost reply, hit which requests of the student's archive.
+ *
+ * <p>The first plans have no events. The next ones have one event at one request, and all later
+ * ones are random samples with several events. So the first run that fails is a simple one.
  */
 final class ArchivePlans {
   static final List<ArchivePlan> WITHOUT_FAULTS =

@@ -16,7 +16,10 @@ import java.util.function.UnaryOperator;
 
 /** Removes and simplifies the steps of a failed plan, as long as it breaks the same rule. */
 final class IngressShrinker {
-  /** The calls to the solution that one story may cost. */
+  /**
+   * The number of calls to the student's ingress after which no further plan is tried. Unlike a
+   * time limit, a count gives the same result on every machine.
+   */
   private static final int MAX_CALLS = 35_000;
 
   /** Each operator returns a simpler step, or an equal one if it does not apply. */

@@ -142,7 +142,8 @@ public record MachineState(
 
   /** Merges the states of all places into one state of the Raft group, without their messages. */
   static MachineState join(List<MachineState> all, Limits defaults) {
-    // A backup of version 0.4 must give the same state as in that version.
+    // States that follow the rules of version 0.4 have no table of idempotency keys. The merged
+    // state then gets none either, so that their backup restores as it did in that version.
     KeyTable keys =
         all.stream()
             .map(MachineState::keys)
