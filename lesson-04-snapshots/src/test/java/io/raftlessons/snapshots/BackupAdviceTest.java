@@ -53,7 +53,15 @@ class BackupAdviceTest {
   }
 
   /** Reads the intact backup in place of the damaged one. */
-  private final class RescueCounter extends Counter {
+  private static final class RescueCounter extends Counter {
+    private final Path damagedBackup;
+    private final Path intactBackup;
+
+    RescueCounter(Path damagedBackup, Path intactBackup) {
+      this.damagedBackup = damagedBackup;
+      this.intactBackup = intactBackup;
+    }
+
     @Override
     public void restore(InputStream snapshot) throws IOException {
       byte[] content = snapshot.readAllBytes();
@@ -113,7 +121,7 @@ class BackupAdviceTest {
         .hasMessageContaining("backups.md");
     group.cutOff.clear();
 
-    restartAll(RescueCounter::new);
+    restartAll(() -> new RescueCounter(damagedBackup, intactBackup));
     assertThat(counts()).containsExactly(100L, 100L, 100L);
     for (Raft raft : group.rafts.values()) {
       group.await(raft.snapshot());

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Test;
 /** Tests a job that writes on the leader. docs/embed/library.md shows parts of this class. */
 class LeaderJobAdviceTest {
   private static final List<String> IDS = List.of("a", "b", "c");
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final long OLD_PRICE = 10;
   private static final long NEW_PRICE = 20;
 
@@ -75,7 +74,7 @@ class LeaderJobAdviceTest {
 
   private static CompletableFuture<Applied> refresh(
       Raft raft, Price price, LongSupplier fetchCents, Executor executor) {
-    return raft.read(ReadLevel.LINEARIZABLE, () -> price.version, TIMEOUT)
+    return raft.read(ReadLevel.LINEARIZABLE, () -> price.version, Duration.ofSeconds(10))
         .thenApplyAsync(version -> Price.encode(version, fetchCents.getAsLong()), executor)
         .thenCompose(raft::apply);
   }
