@@ -24,10 +24,20 @@ final class RestoreIo {
   private final SnapshotTaker taker;
   private @Nullable SnapshotSink sink;
 
-  RestoreIo(EventLoop loop, SnapshotStore store, Replica replica, SnapshotTaker taker) {
+  /**
+   * Lets the replica pass each committed part to this loop. Call this before the replica starts.
+   */
+  static void connect(EventLoop loop, SnapshotStore store, Replica replica, SnapshotTaker taker) {
+    new RestoreIo(store, replica, taker).listenOn(loop);
+  }
+
+  private RestoreIo(SnapshotStore store, Replica replica, SnapshotTaker taker) {
     this.store = store;
     this.replica = replica;
     this.taker = taker;
+  }
+
+  private void listenOn(EventLoop loop) {
     replica.onRestorePart(entry -> loop.execute(() -> keep(entry)));
     replica.onStop(why -> loop.execute(this::cancel));
   }
