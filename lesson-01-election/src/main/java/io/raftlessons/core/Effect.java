@@ -6,8 +6,7 @@ import io.raftlessons.wire.HardState;
 /**
  * An action that the core requests from the outside world. Lessons add their own records. {@link
  * Driver} carries out the effects after each turn: it sends the messages, collects the writes, and
- * passes every other effect to its handler. An effect without a registered handler stops the
- * server.
+ * passes every other effect to its handler. An effect without a handler stops the server.
  */
 public interface Effect {
   /**

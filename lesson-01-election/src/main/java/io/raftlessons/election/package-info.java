@@ -1,7 +1,7 @@
 /**
  * Lesson 1: how a group of servers chooses a leader (paper section 5.2, thesis chapter 9.6).
  *
- * <p>This package is the production code, whose rules are in {@code ReferenceElection}. The package
+ * <p>This package is the production code, whose flow is in {@code AbstractElection}. The package
  * {@code emptypage.lesson1} has the Raft of the chapters, in one class.
  */
 @NullMarked

@@ -4,10 +4,7 @@ import io.raftlessons.core.Effect;
 import io.raftlessons.wire.Entry;
 import java.util.List;
 
-/**
- * A write to the log store. {@code Replica.LogWriter} passes it to the {@link LogStore}, on the I/O
- * loop.
- */
+/** A write to the log store. {@code Replica.LogWriter} carries it out on the I/O loop. */
 public sealed interface LogWrite extends Effect.Write {
   /**
    * Replaces the end of the log: removes the entries from {@code from} on and appends these ones,
