@@ -1,8 +1,8 @@
 /**
  * Lesson 2: the replicated log, its stores, and the state machine (paper section 5.3).
  *
- * <p>This package is the production code, whose rules are in {@link ReferenceReplication}. The
- * package {@code emptypage.lesson2} has the Raft of the chapters, in one class.
+ * <p>This package is the production code, whose flow is in {@link AbstractReplication}. The package
+ * {@code emptypage.lesson2} has the Raft of the chapters, in one class.
  *
  * <p>A client's command takes this way through the classes of the leader:
  *

@@ -16,7 +16,7 @@
  * <h2>How a snapshot reaches a follower</h2>
  *
  * <p>Servers store their state in snapshots and delete old log entries (paper section 7). This
- * package is the production code, whose rules are in {@link ReferenceSnapshots}. The package {@code
+ * package is the production code, whose flow is in {@link AbstractSnapshots}. The package {@code
  * emptypage.lesson4} has the Raft of the chapters, in one class.
  *
  * <p>A follower that needs deleted entries receives a snapshot instead (Figure 13). Three event
