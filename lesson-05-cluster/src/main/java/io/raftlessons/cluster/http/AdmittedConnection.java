@@ -65,7 +65,12 @@ final class AdmittedConnection extends TimedConnection {
 
   void resumeReading() {
     try {
-      getExecutor().execute(this::onFillable);
+      getExecutor()
+          .execute(
+              () -> {
+                leaveQueue();
+                onFillable();
+              });
     } catch (RejectedExecutionException stopping) {
       // The server closes all connections. A close here would recurse through the whole queue.
     }
@@ -81,7 +86,7 @@ final class AdmittedConnection extends TimedConnection {
   /** Jetty calls this method if it has nothing to read, except in a body. */
   @Override
   public void fillInterested(Callback callback) {
-    if (!isInHead() && !isInHandshake()) {
+    if (!isInHead()) {
       endTurn();
     }
     super.fillInterested(callback);
@@ -120,7 +125,7 @@ final class AdmittedConnection extends TimedConnection {
     boolean inHead = isInHead();
     // Only a complete head has its own reservation. A field has at least three bytes.
     long head = inHead ? (long) (HEAD_COST + FIELD_BYTES / 3) * getParser().getHeaderLength() : 0;
-    if ((isInHandshake() || inHead || getParser().inContentState())
+    if ((inHead || getParser().inContentState())
         && !buffers.isShort()
         && reserveRequest(ClientBudget.TURN_BYTES + head)) {
       turns.end(this);

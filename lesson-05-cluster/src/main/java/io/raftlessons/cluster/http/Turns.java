@@ -9,11 +9,12 @@ import java.util.function.IntSupplier;
 
 /**
  * Limits the number of requests that the ingress works on. A connection needs a <em>turn</em> to
- * read a request. Until it gets one, the request stays in the socket and takes no heap.
- * Thread-safe.
+ * read a request. Until it gets one, the request stays in the socket and takes no heap. {@link
+ * QueueDeadline} is the only time limit of that wait. Thread-safe.
  */
 final class Turns {
   private final IntSupplier limit;
+  private final Handshakes handshakes;
 
   /** Since when each connection has had its turn, in nanoseconds. */
   private final Map<AdmittedConnection, Long> active = new HashMap<>();
@@ -21,12 +22,21 @@ final class Turns {
   /** Since when each connection has been waiting for a turn, in nanoseconds; oldest first. */
   private final Map<AdmittedConnection, Long> queued = new LinkedHashMap<>();
 
-  Turns(IntSupplier limit) {
+  Turns(IntSupplier limit, Handshakes handshakes) {
     this.limit = limit;
+    this.handshakes = handshakes;
   }
 
-  /** Returns whether a connection may read. Otherwise it is resumed when it has its turn. */
-  synchronized boolean take(AdmittedConnection connection) {
+  /** Returns whether a connection may read. Otherwise queues it for its handshake or its turn. */
+  boolean take(AdmittedConnection connection) {
+    if (connection.isInHandshake()) {
+      handshakes.add(connection);
+      return false;
+    }
+    return takeOrQueue(connection);
+  }
+
+  private synchronized boolean takeOrQueue(AdmittedConnection connection) {
     // A closing connection only cleans up, and might never end its turn.
     if (active.containsKey(connection) || connection.isClosing()) {
       return true;
@@ -35,6 +45,7 @@ final class Turns {
       active.put(connection, System.nanoTime());
       return true;
     }
+    connection.enterQueue();
     queued.putIfAbsent(connection, System.nanoTime());
     return false;
   }
@@ -60,6 +71,14 @@ final class Turns {
       queued.remove(connection);
     }
     end(connection);
+  }
+
+  synchronized int taken() {
+    return active.size();
+  }
+
+  synchronized int queued() {
+    return queued.size();
   }
 
   /** Returns the connections whose turns began before this time. */

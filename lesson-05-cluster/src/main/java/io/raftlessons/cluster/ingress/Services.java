@@ -45,6 +45,9 @@ final class Services {
    */
   private static final long SPARE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  /** The time for a stale read that must no longer wait for a leader, but may not need one. */
+  private static final long LOCAL_READ_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
   /**
    * Converts the argument of a call into an operation of the state machine, and the machine's reply
    * into a JSON answer.
@@ -155,8 +158,8 @@ final class Services {
             .apply(handler.keyed() ? handler.service() + "/" + key : "", exchange.takeJson());
     LongFunction<CompletableFuture<Void>> call =
         retention ->
-            router
-                .call(
+            route(
+                    exchange.leader(),
                     operation.toBuilder().setRetention(retention).build(),
                     idempotencyKey,
                     reads,
@@ -168,6 +171,21 @@ final class Services {
                       exchange.result(answer(handler, reply));
                     });
     return idempotencyKey.isEmpty() ? call.apply(0) : retentions.withRetention(exchange, 0, call);
+  }
+
+  private CompletableFuture<Reply> route(
+      LeaderWait leader,
+      Request operation,
+      Optional<String> idempotencyKey,
+      Reads reads,
+      long deadline) {
+    boolean mayBeLocal =
+        reads == Reads.STALE && Router.readsOnly(operation) && idempotencyKey.isEmpty();
+    if (mayBeLocal) {
+      long limit = leader.isOverdue() ? Math.min(deadline, LOCAL_READ_NANOS) : deadline;
+      return router.call(operation, idempotencyKey, reads, limit);
+    }
+    return leader.call(() -> router.call(operation, idempotencyKey, reads, deadline));
   }
 
   private static Handler find(List<String> path) {

@@ -96,6 +96,11 @@ public record Node(
     }
   }
 
+  /** Returns whether this node knows the Raft leader. May be called on any thread. */
+  public boolean knowsLeader() {
+    return !raft.status().leader().isEmpty();
+  }
+
   /** Returns the names of all members of the cluster. */
   List<String> members() {
     return new MemberNames(raft).all();

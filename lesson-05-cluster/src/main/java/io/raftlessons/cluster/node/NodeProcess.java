@@ -366,6 +366,7 @@ final class NodeProcess implements AutoCloseable {
                 node.client(),
                 node.capacity()::keyRules,
                 node.capacity()::stateBytes,
+                node::knowsLeader,
                 host.loop("router"),
                 metrics.registry(),
                 Optional.of(node.services())));

@@ -195,7 +195,7 @@ public final class Router {
     }
 
     boolean readsOnly() {
-      return operation.hasGet() || operation.hasGreet();
+      return Router.readsOnly(operation);
     }
   }
 
@@ -269,6 +269,11 @@ public final class Router {
     Call call = new Call(target, keyed, reads, loop.now() + deadlineNanosFromNow);
     loop.execute(() -> begin(call));
     return call.answer;
+  }
+
+  /** Returns whether an operation changes nothing. */
+  public static boolean readsOnly(Request operation) {
+    return operation.hasGet() || operation.hasGreet();
   }
 
   /** Fails all calls in progress and refuses new ones. Idempotent. */

@@ -6,8 +6,10 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.raftlessons.cluster.config.ClientBudget;
 import io.raftlessons.cluster.config.MemoryBudget;
 import io.raftlessons.cluster.config.Reads;
+import io.raftlessons.cluster.http.HttpConnector;
 import io.raftlessons.cluster.http.HttpSecurity;
 import io.raftlessons.cluster.http.LocalHttp;
+import io.raftlessons.cluster.http.SlowClientMonitor;
 import io.raftlessons.cluster.idempotency.KeyRules;
 import io.raftlessons.cluster.log.RuleLevel;
 import io.raftlessons.cluster.log.wire.Room;
@@ -53,6 +55,7 @@ final class IngressFixture implements AutoCloseable {
   final SimpleMeterRegistry registry = new SimpleMeterRegistry();
   final Ingress ingress;
   volatile KeyRules rules = new KeyRules(KEY_RETENTION, RuleLevel.LATEST);
+  volatile boolean knowsLeader = true;
   private final @Nullable LocalServices services;
   private boolean closed;
   final ThreadLoop loop = new ThreadLoop();
@@ -78,6 +81,16 @@ final class IngressFixture implements AutoCloseable {
   }
 
   IngressFixture(Deployment deployment, HttpSecurity security, ClientBudget clients) {
+    this(deployment, security, clients, DEADLINE, HttpConnector.IDLE, SlowClientMonitor.ARRIVAL);
+  }
+
+  IngressFixture(
+      Deployment deployment,
+      HttpSecurity security,
+      ClientBudget clients,
+      Duration deadline,
+      Duration idle,
+      Duration arrival) {
     services = new LocalServices(loop, deployment);
     ingress =
         new Ingress(
@@ -86,16 +99,19 @@ final class IngressFixture implements AutoCloseable {
                 0,
                 "n1",
                 clients,
-                DEADLINE,
+                deadline,
                 Reads.LEADER,
                 security,
                 List.of("http://shop.example")),
             router(64),
             () -> rules,
             () -> 0,
+            () -> knowsLeader,
             loop,
             registry,
-            Optional.of(services.calls));
+            Optional.of(services.calls),
+            idle,
+            arrival);
   }
 
   IngressFixture(int maxConnections, int maxConcurrent, Duration deadline, Duration idle) {
@@ -129,6 +145,7 @@ final class IngressFixture implements AutoCloseable {
             router(maxConcurrent),
             () -> rules,
             () -> 0,
+            () -> knowsLeader,
             loop,
             registry,
             Optional.empty(),

@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ParameterizedClass
 @ValueSource(booleans = {false, true})
 class ManyClientsTest {
-  private static final Deployment DEPLOYMENT =
+  static final Deployment DEPLOYMENT =
       Deployment.newBuilder()
           .setId("dp_1")
           .setUri("http://127.0.0.1:9080")
@@ -90,7 +90,7 @@ class ManyClientsTest {
     return send(socket, request);
   }
 
-  private static Socket send(Socket socket, String request) throws IOException {
+  static Socket send(Socket socket, String request) throws IOException {
     socket.getOutputStream().write(request.getBytes(US_ASCII));
     return socket;
   }
@@ -110,7 +110,7 @@ class ManyClientsTest {
   }
 
   /** Returns the next answer with its head. */
-  private static String answer(Socket socket) throws IOException {
+  static String answer(Socket socket) throws IOException {
     InputStream in = socket.getInputStream();
     StringBuilder head = new StringBuilder();
     while (head.indexOf("\r\n\r\n") < 0) {

@@ -211,6 +211,7 @@ final class ReopenedCluster implements AutoCloseable {
             node.client(),
             node.capacity()::keyRules,
             node.capacity()::stateBytes,
+            node::knowsLeader,
             host.loop("router"),
             new SimpleMeterRegistry(),
             Optional.of(node.services()));

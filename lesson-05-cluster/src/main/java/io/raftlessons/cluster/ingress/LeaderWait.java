@@ -1,0 +1,62 @@
+package io.raftlessons.cluster.ingress;
+
+import io.raftlessons.cluster.group.CallException;
+import io.raftlessons.cluster.group.CallException.Outcome;
+import io.raftlessons.cluster.http.QueueDeadline;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.eclipse.jetty.util.thread.Scheduler;
+
+/**
+ * Applies the {@link QueueDeadline} to the steps of one request that need a leader. Thread-safe.
+ *
+ * @param arrivalNanos when the request began to wait at this node
+ */
+record LeaderWait(QueueDeadline deadline, long arrivalNanos, Scheduler scheduler) {
+  /** The time between two checks whether a running read is overdue. */
+  private static final long CHECK_MILLIS = 100;
+
+  boolean isOverdue() {
+    return deadline.isOverdue(arrivalNanos);
+  }
+
+  /** Starts a call that the request timeout limits, or fails if the request is overdue. */
+  <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> call) {
+    if (isOverdue()) {
+      return CompletableFuture.failedFuture(refusal());
+    }
+    return call.get()
+        .thenApply(
+            answer -> {
+              deadline.leaderSeen();
+              return answer;
+            });
+  }
+
+  /**
+   * Starts a read of registered services, and fails it as soon as the request is overdue. The
+   * read's own time limit follows from the election timeout, and may exceed the request timeout.
+   */
+  <T> CompletableFuture<T> read(Supplier<CompletableFuture<T>> read) {
+    CompletableFuture<T> answer = call(read);
+    failWhenOverdue(answer);
+    return answer;
+  }
+
+  private void failWhenOverdue(CompletableFuture<?> answer) {
+    if (answer.isDone()) {
+      return;
+    }
+    if (isOverdue()) {
+      answer.completeExceptionally(refusal());
+    } else {
+      scheduler.schedule(() -> failWhenOverdue(answer), CHECK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private static CallException refusal() {
+    return new CallException(
+        Outcome.NOT_DONE, "the request has waited too long for a leader; it was not done");
+  }
+}
