@@ -279,9 +279,12 @@ class MembershipNodeTest {
     assertThat(group.outcome(leader.shutdownGracefully())).as("again").isEqualTo("null");
   }
 
+  /** Replaces the leader by a new server. The tour of this lesson follows this run. */
   @Test
   void leaderThatRemovesItselfCompletesCall() throws IOException {
     ManualGroup group = ManualGroup.running(3);
+    group.start("s4");
+    assertThat(group.outcome(addVoter(group, "s4"))).isEqualTo("s1 s2 s3 s4");
     MembershipNode leader = group.leader();
     assertThat(group.outcome(leader.removeServer(leader.id(), 0, PATIENT)))
         .doesNotContain(leader.id());
