@@ -44,6 +44,13 @@ class CheckersTest {
   }
 
   @Test
+  void pageThatWarnsOfSolutionsMayShowOne() throws IOException {
+    String solution = "<!-- code election/ReferenceElection.java#upToDate -->";
+    assertThat(generate("**This page shows solutions** of the exercises.", solution))
+        .anyMatch(line -> line.contains("boolean upToDate("));
+  }
+
+  @Test
   void snippetOptionsShortenAndMarkTheCode() throws IOException {
     String method = "<!-- code election/AbstractElection.java#electionTimedOut ";
     assertThat(generate(method + "from=\"if (config\" to=\"else\" mark=\"askForPreVotes\" -->"))

@@ -13,7 +13,7 @@ import java.util.List;
  * until="text" mark="text" max="15" -->}: lines of a file of the repository.
  *
  * <p>{@code FILE} is a path from the root or from the {@code io/raftlessons} of a lesson. A page
- * cannot show a method that a student writes.
+ * can show a method that a student writes only if a line begins with {@link #SOLUTION_WARNING}.
  *
  * <p>The block starts at the first line that contains the text {@code from}, and ends at the next
  * line that contains {@code to}. The lines from {@code skip} to the one before {@code until} become
@@ -21,6 +21,7 @@ import java.util.List;
  * the texts.
  */
 final class CodeSnippet {
+  private static final String SOLUTION_WARNING = "**This page shows solutions**";
   private static final int MAX_LINES = 15;
 
   private final Path root;
@@ -30,12 +31,14 @@ final class CodeSnippet {
   }
 
   /** Returns the code block with its first and last line. */
-  List<String> generate(Directive directive) throws IOException {
+  List<String> generate(Directive directive, Page page) throws IOException {
     String name = directive.word(0, "FILE");
     String file = name.replaceAll("#.*", "");
     Path path = find(root, file);
     List<String> lines = lines(path, name);
-    checkNoSolution(path, lines);
+    if (page.lines().stream().noneMatch(line -> line.startsWith(SOLUTION_WARNING))) {
+      checkNoSolution(path, lines);
+    }
     String shown = root.relativize(path).toString().replace('\\', '/');
     List<String> block = new ArrayList<>();
     block.add("```" + language(file));

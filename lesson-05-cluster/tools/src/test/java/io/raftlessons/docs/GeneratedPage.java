@@ -64,7 +64,7 @@ final class GeneratedPage implements AutoCloseable {
 
   private List<String> generate(Page page, Directive directive) throws IOException {
     return switch (directive.kind()) {
-      case "code" -> code.generate(directive);
+      case "code" -> code.generate(directive, page);
       case "diff" -> diff.generate(directive);
       case "run" -> transcript.generate(directive);
       case "step" -> StepListing.generate(directive);
