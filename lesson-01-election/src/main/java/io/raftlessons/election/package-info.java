@@ -3,6 +3,8 @@
  *
  * <p>This package is the production code, whose flow is in {@code AbstractElection}. The package
  * {@code emptypage.lesson1} has the Raft of the chapters, in one class.
+ *
+ * <p>{@code lesson-01-election/tour.md} follows an election through these classes.
  */
 @NullMarked
 package io.raftlessons.election;

@@ -4,6 +4,8 @@
  *
  * <p>This package is the production code, whose flow is in {@code AbstractMembership}. The package
  * {@code emptypage.lesson3} has the Raft of the chapters, in one class.
+ *
+ * <p>{@code lesson-03-membership/tour.md} follows a change of members through these classes.
  */
 @NullMarked
 package io.raftlessons.membership;

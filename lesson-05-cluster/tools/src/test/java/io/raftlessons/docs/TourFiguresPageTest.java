@@ -31,6 +31,18 @@ class TourFiguresPageTest {
   }
 
   @Test
+  void sequenceDiagramsOfTheLibraryAreUpToDate() throws IOException {
+    GeneratedFile.assertUpToDate(
+        figure("lesson-01-election", "tour-election"), TourDiagrams.election().svg(sources));
+    GeneratedFile.assertUpToDate(
+        figure("lesson-02-replication", "tour-command"), TourDiagrams.command().svg(sources));
+    GeneratedFile.assertUpToDate(
+        figure("lesson-03-membership", "tour-members"), TourDiagrams.members().svg(sources));
+    GeneratedFile.assertUpToDate(
+        figure("lesson-04-snapshots", "tour-install"), TourDiagrams.install().svg(sources));
+  }
+
+  @Test
   void figureOfBothClustersIsUpToDate() throws IOException {
     GeneratedFile.assertUpToDate(figure("two-clusters"), TwoClusters.svg(sources));
   }
@@ -43,6 +55,10 @@ class TourFiguresPageTest {
   }
 
   private static Path figure(String name) {
-    return ScriptSuite.root().resolve("lesson-05-cluster/figures/" + name + ".svg");
+    return figure("lesson-05-cluster", name);
+  }
+
+  private static Path figure(String lesson, String name) {
+    return ScriptSuite.root().resolve(lesson + "/figures/" + name + ".svg");
   }
 }

@@ -13,8 +13,6 @@ import java.util.stream.Stream;
 
 /** Writes the pages of a lesson: its introduction, its chapters and its exercises. */
 final class LessonPages {
-  private static final String LESSON_WITH_TOUR = "lesson-05-cluster/";
-
   /** Matches a student's file, and each command that a page without an editor cannot run. */
   private static final Pattern CLONE_STEP =
       Pattern.compile("\\./lab(?! trace)|\\./mvnw|/cluster |src/exercise/");
@@ -139,11 +137,9 @@ final class LessonPages {
                 .formatted(addresses.href(address, text.path(), ""), Html.escape(label)));
       }
     }
-    if (lesson.get(0).path().startsWith(LESSON_WITH_TOUR)) {
-      links.append(
-          "<a href=\"%s\">Tour of the code</a>\n"
-              .formatted(addresses.href(address, LESSON_WITH_TOUR + "tour.md", "")));
-    }
+    String tour = lesson.get(0).path().replace("README.md", "tour.md");
+    links.append(
+        "<a href=\"%s\">Tour of the code</a>\n".formatted(addresses.href(address, tour, "")));
     return links + "</nav>\n";
   }
 

@@ -18,7 +18,8 @@ final class SearchIndex {
 
   /** Selects listings and differences of our solutions, and the answers that a page folds away. */
   private static final String SPOILERS =
-      "pre:matches(^// emptypage/\\S*Plain), .language-diff, details:not([open], .in-clone)";
+      "pre:matches(^// emptypage/\\S*Plain), pre:matches(^// \\w+/Reference),"
+          + " .language-diff, details:not([open], .in-clone)";
 
   /** Selects the controls and notes that the site adds to a text. */
   private static final String CONTROLS = "nav, .note, .task-card, .in-clone > summary";

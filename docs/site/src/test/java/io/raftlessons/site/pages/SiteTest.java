@@ -378,10 +378,23 @@ class SiteTest {
   }
 
   @Test
-  void menuOfLesson5LeadsToTheTour() {
-    assertThat(PAGES.get("lesson-05-cluster/index.html"))
-        .contains("href=\"../lesson-05-cluster/tour.html\">Tour of the code</a>");
-    assertThat(PAGES.get("lesson-05-cluster/tour.html")).contains("figures/tour-write.svg");
+  void menuOfEachLessonLeadsToItsTour() throws IOException {
+    for (Lesson lesson : Lesson.all()) {
+      String tour = lesson.name() + "/tour.html";
+      assertThat(PAGES.get(lesson.name() + "/index.html"))
+          .contains("href=\"../" + tour + "\">Tour of the code</a>");
+      assertThat(PAGES.get(tour)).contains("figures/tour-");
+    }
+  }
+
+  @Test
+  void searchHasTheTextOfATourWithoutItsSolutions() {
+    String tour = "lesson-01-election/tour.html";
+    String solution = "votes.add(voter);";
+    assertThat(PAGES.get(tour)).contains(solution);
+    assertThat(SearchIndex.entries(PAGES))
+        .anyMatch(entry -> entry.address().startsWith(tour))
+        .noneMatch(entry -> entry.text().contains(solution));
   }
 
   @Test
