@@ -196,7 +196,7 @@ record RaftView(
     problems.addAll(calls().problems());
     archive.map(Archive::status).flatMap(ArchiveStatus::warning).ifPresent(problems::add);
     archive.map(Archive::status).flatMap(ArchiveStatus::pruneWarning).ifPresent(problems::add);
-    tls.flatMap(own -> own.problem(Instant.now())).ifPresent(problems::add);
+    tls.map(own -> own.problems(Instant.now())).ifPresent(problems::addAll);
     return problems;
   }
 

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.eclipse.jetty.util.IO;
 
@@ -115,7 +116,12 @@ public final class CertificateDirectory {
     Files.createDirectory(files);
     SecurityFiles.create(files.resolve(KEY), SECRET, PemFiles.text(identity.key()));
     SecurityFiles.create(files.resolve(CERTIFICATE), PUBLIC, PemFiles.text(identity.certificate()));
-    Files.copy(root.resolve(AUTHORITY), files.resolve(AUTHORITY));
+    // The authority's file may also contain its key, which no node may receive.
+    String trusted =
+        Stream.of(PemFiles.certificates(root.resolve(AUTHORITY)))
+            .map(PemFiles::text)
+            .collect(Collectors.joining());
+    SecurityFiles.create(files.resolve(AUTHORITY), PUBLIC, trusted);
     for (String token : List.of(ADMIN_TOKEN, INGRESS_TOKEN)) {
       Files.copy(root.resolve(token), files.resolve(token), StandardCopyOption.COPY_ATTRIBUTES);
     }

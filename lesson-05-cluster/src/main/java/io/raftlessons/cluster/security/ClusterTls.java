@@ -13,9 +13,9 @@ import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
@@ -32,7 +32,6 @@ import org.eclipse.jetty.util.ssl.SslContextFactory;
  * cluster's nodes. Immutable.
  */
 public final class ClusterTls {
-  private static final Duration WARN_BEFORE = Duration.ofDays(30);
   private static final String[] VERSIONS = {"TLSv1.3", "TLSv1.2"};
 
   /** Protects the key in a key store that exists only in memory. */
@@ -40,12 +39,12 @@ public final class ClusterTls {
 
   private final PeerTls peers;
   private final KeyManager own;
-  private final Instant validUntil;
+  private final CertificateExpiry expiry;
 
-  private ClusterTls(PeerTls peers, KeyManager own, Instant validUntil) {
+  private ClusterTls(PeerTls peers, KeyManager own, CertificateExpiry expiry) {
     this.peers = peers;
     this.own = own;
-    this.validUntil = validUntil;
+    this.expiry = expiry;
   }
 
   /** Reads the files that the settings name, like {@link #read}; empty without a certificate. */
@@ -69,8 +68,9 @@ public final class ClusterTls {
     try {
       trust.checkServerTrusted(chain, "UNKNOWN");
       trust.checkClientTrusted(chain, "UNKNOWN");
-      Instant validUntil = chain[0].getNotAfter().toInstant();
-      return new ClusterTls(new PeerTls(own, trust, cluster), own, validUntil);
+      CertificateExpiry expiry =
+          new CertificateExpiry(chain, PemFiles.certificates(files.authorities()));
+      return new ClusterTls(new PeerTls(own, trust, cluster), own, expiry);
     } catch (CertificateException | SSLException e) {
       throw new ConfigException(
           "cannot use the certificate in %s with the authority in %s: %s"
@@ -180,15 +180,11 @@ public final class ClusterTls {
   }
 
   public Instant validUntil() {
-    return validUntil;
+    return expiry.validUntil();
   }
 
-  /** Returns a warning if the certificate expires within 30 days or has expired. */
-  public Optional<String> problem(Instant now) {
-    return now.plus(WARN_BEFORE).isBefore(validUntil)
-        ? Optional.empty()
-        : Optional.of(
-            "the TLS certificate of this node is valid until %s: replace it and restart this node"
-                .formatted(validUntil));
+  /** Returns a warning for each certificate that this node needs and that expires soon. */
+  public List<String> problems(Instant now) {
+    return expiry.warnings(now);
   }
 }

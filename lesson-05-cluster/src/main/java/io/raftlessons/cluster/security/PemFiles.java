@@ -1,11 +1,12 @@
 package io.raftlessons.cluster.security;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import io.raftlessons.cluster.config.ConfigException;
 import io.raftlessons.cluster.config.SecurityFiles;
 import io.raftlessons.runtime.Reasons;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.StringReader;
+import java.math.BigInteger;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.Key;
@@ -17,45 +18,99 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPublicKey;
+import java.security.spec.ECFieldFp;
+import java.security.spec.EllipticCurve;
 import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Collection;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.List;
+import java.util.Optional;
 import javax.security.auth.x500.X500Principal;
+import org.bouncycastle.asn1.pkcs.Pfx;
+import org.bouncycastle.openssl.PEMKeyPair;
+import org.bouncycastle.openssl.PEMParser;
 
 /**
  * Reads and writes certificates and private keys in the PEM format. No message quotes anything from
  * a key file.
  */
 final class PemFiles {
-  private static final Pattern KEY =
-      Pattern.compile("-----BEGIN PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END PRIVATE KEY-----");
-
+  private static final String PKCS8 = "PRIVATE KEY";
   private static final Base64.Encoder LINES = Base64.getMimeEncoder(64, new byte[] {'\n'});
 
   private PemFiles() {}
 
-  /** Reads all certificates of a file, which must contain at least one. */
+  /** Reads all certificates of a file, which must contain at least one and may contain keys. */
   static X509Certificate[] certificates(Path file) {
     byte[] content = SecurityFiles.read(file);
     Collection<? extends Certificate> found;
     try {
-      found =
-          CertificateFactory.getInstance("X.509")
-              .generateCertificates(new ByteArrayInputStream(content));
+      found = parseCertificates(content);
     } catch (CertificateException e) {
-      throw new ConfigException(file + " is not a PEM file with certificates: " + Reasons.of(e));
-    } catch (StackOverflowError e) {
-      // The JDK's parser calls itself for each level of nesting in the file, without a limit.
-      throw new ConfigException(
-          file + " is not a PEM file with certificates: it is nested too deeply");
+      // The JDK fails at a key or at a byte-order mark, with a message that may quote the key.
+      found = certificatesOfBlocks(file, content);
     }
     if (found.isEmpty()) {
       throw new ConfigException(file + " contains no certificate");
     }
     return found.toArray(X509Certificate[]::new);
+  }
+
+  /** Parses DER, PKCS#7, or PEM that contains only certificates. */
+  private static Collection<? extends Certificate> parseCertificates(byte[] content)
+      throws CertificateException {
+    try {
+      return CertificateFactory.getInstance("X.509")
+          .generateCertificates(new ByteArrayInputStream(content));
+    } catch (StackOverflowError e) {
+      // The JDK's parser calls itself for each level of nesting in the file, without a limit.
+      throw new CertificateException("it is nested too deeply");
+    }
+  }
+
+  private static List<Certificate> certificatesOfBlocks(Path file, byte[] content) {
+    List<PemBlock> blocks = PemBlock.allIn(content);
+    if (blocks.isEmpty()) {
+      refusePkcs12(file, content);
+      throw new ConfigException(
+          file + " is not a PEM file with certificates: it has no line BEGIN CERTIFICATE");
+    }
+    List<Certificate> found = new ArrayList<>();
+    try {
+      for (PemBlock block : blocks) {
+        if (block.label().equals("TRUSTED CERTIFICATE")) {
+          throw new IOException(
+              "it has trust settings, which 'openssl x509 -in OLD -out NEW' drops");
+        } else if (block.hasCertificates()) {
+          found.addAll(parseCertificates(block.decode()));
+        }
+      }
+    } catch (IOException | CertificateException e) {
+      throw new ConfigException(
+          "cannot read certificate %s in %s: %s. Replace that certificate or remove it"
+              .formatted(found.size() + 1, file, Reasons.of(e)));
+    }
+    return found;
+  }
+
+  private static void refusePkcs12(Path file, byte[] content) {
+    if (isPkcs12(content)) {
+      throw new ConfigException(
+          file
+              + " is a PKCS#12 file. To convert it to PEM: openssl pkcs12 -nodes -in OLD -out NEW"
+              + " (add -legacy if OpenSSL does not support its algorithm)");
+    }
+  }
+
+  private static boolean isPkcs12(byte[] content) {
+    try {
+      return Pfx.getInstance(content) != null;
+    } catch (RuntimeException | StackOverflowError otherFormat) {
+      return false;
+    }
   }
 
   /**
@@ -82,7 +137,7 @@ final class PemFiles {
     return chain;
   }
 
-  private static String describe(X509Certificate[] chain, int index) {
+  static String describe(X509Certificate[] chain, int index) {
     return "certificate " + (index + 1) + " (" + chain[index].getSubjectX500Principal() + ")";
   }
 
@@ -93,43 +148,83 @@ final class PemFiles {
   }
 
   /**
-   * Reads the private key of a certificate.
+   * Reads the private key of a certificate, in the format PKCS#8, PKCS#1 or SEC1. The file may also
+   * contain certificates and other keys.
    *
    * @throws ConfigException if the file is missing, or does not contain the key of this certificate
    */
   static PrivateKey key(Path file, X509Certificate certificate) {
-    Matcher pem = KEY.matcher(new String(SecurityFiles.readSecret(file), US_ASCII));
-    if (!pem.find()) {
+    byte[] content = SecurityFiles.readSecret(file);
+    List<PemBlock> keys = PemBlock.allIn(content).stream().filter(PemBlock::isPrivateKey).toList();
+    if (keys.isEmpty()) {
+      refusePkcs12(file, content);
       throw new ConfigException(
           file
-              + " contains no private key in the format PKCS#8, BEGIN PRIVATE KEY. To convert a key:"
-              + " openssl pkcs8 -topk8 -nocrypt -in OLD -out NEW");
+              + " contains no private key in the PEM format. To convert a key from DER:"
+              + " openssl pkey -inform DER -in OLD -out NEW");
     }
+    requireUsableKeyType(certificate);
+    for (PemBlock block : keys) {
+      Optional<PrivateKey> key = matchingKey(block, certificate.getPublicKey());
+      if (key.isPresent()) {
+        return key.get();
+      }
+    }
+    if (keys.stream().anyMatch(PemBlock::isEncrypted)) {
+      throw new ConfigException(
+          "the key in %s is encrypted. To remove its password: openssl pkey -in OLD -out NEW"
+              .formatted(file));
+    }
+    throw new ConfigException(
+        "the key in %s does not belong to the certificate of %s, or is damaged"
+            .formatted(file, certificate.getSubjectX500Principal()));
+  }
+
+  private static void requireUsableKeyType(X509Certificate certificate) {
     PublicKey shown = certificate.getPublicKey();
     if (!shown.getAlgorithm().equals("RSA") && !shown.getAlgorithm().equals("EC")) {
       throw new ConfigException(
           "the certificate of %s has a key of type %s; use RSA or EC"
               .formatted(certificate.getSubjectX500Principal(), shown.getAlgorithm()));
     }
-    try {
-      byte[] key = Base64.getMimeDecoder().decode(pem.group(1));
-      PrivateKey found =
-          KeyFactory.getInstance(shown.getAlgorithm())
-              .generatePrivate(new PKCS8EncodedKeySpec(key));
-      if (isPair(found, shown)) {
-        return found;
-      }
-    } catch (GeneralSecurityException | IllegalArgumentException e) {
-      // The key is damaged or has another algorithm. The cause may quote it.
-      throw keyMismatch(file, certificate);
+    // A provider may sign with further curves, but each handshake of the JDK would then fail.
+    if (shown instanceof ECPublicKey key && !isCurveOfTls(key.getParams().getCurve())) {
+      throw new ConfigException(
+          "the certificate of %s has a key on an unsupported curve; use P-256, P-384 or P-521"
+              .formatted(certificate.getSubjectX500Principal()));
     }
-    throw keyMismatch(file, certificate);
   }
 
-  private static ConfigException keyMismatch(Path file, X509Certificate certificate) {
-    return new ConfigException(
-        "the key in %s does not belong to the certificate of %s"
-            .formatted(file, certificate.getSubjectX500Principal()));
+  /** Recognizes P-256, P-384 and P-521 by their size and by their coefficient a = -3. */
+  private static boolean isCurveOfTls(EllipticCurve curve) {
+    return curve.getField() instanceof ECFieldFp field
+        && field.getFieldSize() >= 256
+        && curve.getA().equals(field.getP().subtract(BigInteger.valueOf(3)));
+  }
+
+  /** Returns the key in a block; empty unless that key is readable and fits the public key. */
+  private static Optional<PrivateKey> matchingKey(PemBlock block, PublicKey shown) {
+    try {
+      PrivateKey key =
+          KeyFactory.getInstance(shown.getAlgorithm())
+              .generatePrivate(new PKCS8EncodedKeySpec(toPkcs8(block)));
+      return isPair(key, shown) ? Optional.of(key) : Optional.empty();
+    } catch (IOException | GeneralSecurityException | RuntimeException | StackOverflowError e) {
+      // The key is damaged, is encrypted or has another algorithm. The cause may quote the key.
+      return Optional.empty();
+    }
+  }
+
+  private static byte[] toPkcs8(PemBlock key) throws IOException {
+    if (key.label().equals(PKCS8)) {
+      return key.decode();
+    }
+    try (PEMParser parser = new PEMParser(new StringReader(text(key.label(), key.decode())))) {
+      if (parser.readObject() instanceof PEMKeyPair pair) {
+        return pair.getPrivateKeyInfo().getEncoded();
+      }
+      throw new IOException("the format of the key is neither PKCS#1 nor SEC1");
+    }
   }
 
   /** Signs something with the private key and checks the signature with the public key. */
@@ -153,10 +248,10 @@ final class PemFiles {
   }
 
   static String text(Key key) {
-    return text("PRIVATE KEY", key.getEncoded());
+    return text(PKCS8, key.getEncoded());
   }
 
-  private static String text(String what, byte[] content) {
+  static String text(String what, byte[] content) {
     return "-----BEGIN %s-----\n%s\n-----END %s-----\n"
         .formatted(what, LINES.encodeToString(content), what);
   }

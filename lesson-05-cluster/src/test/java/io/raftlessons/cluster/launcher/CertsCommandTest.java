@@ -98,6 +98,16 @@ class CertsCommandTest {
   }
 
   @Test
+  void keyInTheFileOfTheAuthorityIsNotCopiedToANode() throws IOException {
+    run("--nodes=1");
+    Path authority = certs.resolve("ca.pem");
+    String certificate = Files.readString(authority);
+    Files.writeString(authority, Files.readString(certs.resolve("ca-key.pem")) + certificate);
+    assertThat(run("--nodes=2").err()).isEmpty();
+    assertThat(certs.resolve("node-2/ca.pem")).hasContent(certificate);
+  }
+
+  @Test
   void firstCommandReplacesTheFilesThatWereMovedAway() throws IOException {
     String[] first = {"--host=node-1=raft-1", "--host=node-2=raft-2"};
     run(first);

@@ -95,13 +95,6 @@ class ClusterTlsTest {
   }
 
   @Test
-  void keyInAnotherFormatIsRefusedWithTheCommandThatConvertsIt() throws IOException {
-    Files.writeString(
-        key, "-----BEGIN RSA PRIVATE KEY-----\nc2VjcmV0\n-----END RSA PRIVATE KEY-----");
-    assertRefused("openssl pkcs8 -topk8 -nocrypt");
-  }
-
-  @Test
   void keyOfAnotherCertificateIsRefused() throws IOException {
     Files.writeString(key, PemFiles.text(authority.issue("node-1.test", TOMORROW).key()));
     assertRefused("the key in " + key + " does not belong to the certificate");
@@ -166,12 +159,13 @@ class ClusterTlsTest {
   }
 
   @Test
-  void warningBeginsThirtyDaysBeforeTheCertificateExpires() {
+  void nodeWarnsOfItsCertificateAndOfItsAuthority() {
     ClusterTls tls = read("test", "node-1");
-    Instant end = tls.validUntil();
-    assertThat(tls.problem(end.minus(Duration.ofDays(31)))).isEmpty();
-    assertThat(tls.problem(end.minus(Duration.ofDays(29))))
-        .hasValueSatisfying(problem -> assertThat(problem).contains("is valid until " + end));
+    assertThat(tls.problems(Instant.now())).isEmpty();
+    assertThat(tls.problems(TOMORROW))
+        .satisfiesExactly(
+            own -> assertThat(own).contains("of this node is valid until " + tls.validUntil()),
+            root -> assertThat(root).contains("of the CA (CN=test)"));
   }
 
   /** Certificates have two digits for the year until 2049, and four from 2050 on. */
