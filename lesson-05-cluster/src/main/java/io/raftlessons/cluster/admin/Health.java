@@ -9,6 +9,7 @@ import io.raftlessons.cluster.partition.CatchUpStatus;
 import io.raftlessons.cluster.services.monitor.JournalReport;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The state of a node's program and disk: the answer to {@code GET /health}.
@@ -46,5 +47,35 @@ public record Health(
    *
    * @param freeBytes the space that the node may still use
    */
-  public record Disk(long freeBytes, long totalBytes) {}
+  public record Disk(long freeBytes, long totalBytes) {
+    /** The free space from which even a large disk does not count as nearly full. */
+    public static final long MIN_FREE_BYTES = 1L << 30;
+
+    /** The problem has no figures, because the page lists each new text as an event. */
+    public static final String NEARLY_FULL =
+        "the disk of this node is at least 80 % full, and less than 1 GiB is free. Free some space; a node with a full disk stops";
+
+    private static final double MIN_FREE_RATIO = 0.2;
+
+    /** Returns a problem if the disk is nearly full. */
+    public Optional<String> warning() {
+      return freeBytes < MIN_FREE_BYTES && freeBytes < totalBytes * MIN_FREE_RATIO
+          ? Optional.of(NEARLY_FULL)
+          : Optional.empty();
+    }
+  }
+
+  /**
+   * Returns whether one of the {@link #problems} says that a member lacks records or cannot
+   * acknowledge new ones. In an idle cluster, no figure shows the latter. Released nodes report
+   * these problems only as text, so the beginnings of the sentences must not change.
+   */
+  public static boolean concernsReplication(String problem) {
+    return Stream.of(
+            "this node is catching up",
+            "the disk of this node hangs",
+            "this leader ignores",
+            "large messages do not arrive")
+        .anyMatch(problem::startsWith);
+  }
 }

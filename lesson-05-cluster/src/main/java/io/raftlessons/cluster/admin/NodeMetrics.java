@@ -97,6 +97,18 @@ public final class NodeMetrics implements AutoCloseable {
         "raft.journals.stalled",
         "1 if the journals are full and hardly any call has ended for 30 s",
         () -> node.calls().journals().stalled() ? 1 : 0);
+    gauge(
+        "raft.object.state.used.bytes",
+        "size of the state of all objects and workflows",
+        () -> node.calls().state().usedBytes());
+    gauge(
+        "raft.object.state.limit.bytes",
+        "size of the state of all objects and workflows from which calls that add state wait",
+        () -> node.calls().state().limitBytes());
+    gauge(
+        "raft.blocked.calls",
+        "accepted calls that wait at the limit for state, data, idempotency keys or outputs",
+        () -> node.calls().blockedCalls());
     if (node.health().disk().isPresent()) {
       gauge(
           "raft.disk.free.bytes",

@@ -2,6 +2,7 @@ package io.raftlessons.cluster.launcher;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.raftlessons.cluster.admin.Health;
 import io.raftlessons.runtime.DesktopFiles;
 import io.raftlessons.runtime.PortableFiles;
 import java.io.File;
@@ -200,11 +201,11 @@ final class ClassArchive implements AutoCloseable {
 
   /**
    * Creates the archive, unless that would leave the disk with less than {@link
-   * Diagnosis#MIN_FREE_BYTES}. The lists then stay, so that a later start can create the archive.
+   * Health.Disk#MIN_FREE_BYTES}. The lists then stay, so that a later start can create the archive.
    */
   void createIfRoom(long freeBytes, Consumer<String> user)
       throws IOException, InterruptedException {
-    long needed = Diagnosis.MIN_FREE_BYTES + ARCHIVE_BYTES;
+    long needed = Health.Disk.MIN_FREE_BYTES + ARCHIVE_BYTES;
     if (freeBytes >= needed) {
       create();
     } else {

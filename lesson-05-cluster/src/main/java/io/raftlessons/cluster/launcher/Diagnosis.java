@@ -18,7 +18,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -30,11 +32,6 @@ import java.util.stream.Stream;
 final class Diagnosis {
   /** Clocks may differ by the network's delay; more than this affects the age of stale reads. */
   private static final long MAX_CLOCK_DIFFERENCE_MILLIS = 500;
-
-  /** The free space below which a disk counts as nearly full. */
-  static final long MIN_FREE_BYTES = 1L << 30;
-
-  private static final double MIN_FREE_RATIO = 0.1;
 
   /**
    * What a node answered.
@@ -70,18 +67,62 @@ final class Diagnosis {
     if (split.isPresent()) {
       return List.of(split.get()); // All other advice would depend on which cluster is right.
     }
-    diagnosis.checkNodes();
-    diagnosis.checkListeningNodes();
-    diagnosis.checkQuorum();
-    diagnosis.checkFollowers();
-    diagnosis.checkPartitions();
-    diagnosis.checkCopies();
+    diagnosis.checkReplication(node -> true);
+    diagnosis.checkNumberOfVoters();
     diagnosis.checkVersions();
     diagnosis.checkRetention();
     diagnosis.checkClocks();
     answers.forEach(diagnosis::checkHealth);
-    diagnosis.checkProblems();
+    // checkHealth has reported the disks with their figures, also those of older nodes.
+    diagnosis.checkProblems(problem -> !problem.equals(Health.Disk.NEARLY_FULL));
     return List.copyOf(diagnosis.problems);
+  }
+
+  /**
+   * Returns only the problems that say that a member does not answer or has not caught up. The
+   * parameters are those of {@link #of}.
+   */
+  static List<String> ofMembers(
+      StatusReport status, Map<String, Answer> answers, Map<String, RequestFailure> failures) {
+    Set<String> members =
+        ClusterViews.members(Maps.transformValues(answers, Answer::cluster).values()).stream()
+            .map(ClusterView.Member::name)
+            .collect(Collectors.toCollection(TreeSet::new));
+    if (members.isEmpty() || differentClusters(status).isPresent()) {
+      return of(status, answers, failures); // It is unknown which nodes are the members.
+    }
+    Diagnosis diagnosis =
+        new Diagnosis(
+            status,
+            Maps.filterKeys(answers, members::contains),
+            Maps.filterKeys(failures, members::contains));
+    diagnosis.checkReplication(members::contains);
+    members.forEach(diagnosis::checkWasAsked);
+    diagnosis.checkProblems(Health::concernsReplication);
+    return List.copyOf(diagnosis.problems);
+  }
+
+  /**
+   * Checks that the nodes answer, know their leaders and store the new records.
+   *
+   * @param mustAnswer selects the names of nodes and the URLs whose answers are needed
+   */
+  private void checkReplication(Predicate<String> mustAnswer) {
+    checkNodes(mustAnswer);
+    checkListeningNodes();
+    checkQuorum();
+    checkFollowers();
+    checkPartitions();
+    checkCopies();
+  }
+
+  /** Reports a member that the status lacks, because a launcher lists only its own nodes. */
+  private void checkWasAsked(String member) {
+    if (status.nodes().stream().map(Node::node).noneMatch(member::equals)) {
+      add(
+          "%s is a member, but this command has not asked it. Add --admin with the URL of any node's admin port",
+          member);
+    }
   }
 
   private void add(String problem, Object... values) {
@@ -106,14 +147,14 @@ final class Diagnosis {
                     .collect(Collectors.joining(" / "))));
   }
 
-  private void checkNodes() {
+  private void checkNodes(Predicate<String> mustAnswer) {
     for (String name : status.foreign()) {
       add(
           "%s belongs to another cluster than %s, which are a majority. If its disk was replaced while it had --auto-provision, stop it, move its data directory away, run 'cluster remove %s', and start it again. Keep the directory, because it has the writes that clients have sent to the other cluster. Set --bootstrap-expect on all nodes to prevent a second cluster",
           name, String.join(", ", answers.keySet()), name.replace("node-", ""));
     }
     for (String url : status.unknown()) {
-      if (listens(url)) {
+      if (!mustAnswer.test(url) || listens(url)) {
         continue;
       }
       add(
@@ -122,7 +163,10 @@ final class Diagnosis {
     }
     for (Node node : status.nodes()) {
       String name = node.node();
-      if (answers.containsKey(name) || status.foreign().contains(name) || listens(name)) {
+      if (!mustAnswer.test(name)
+          || answers.containsKey(name)
+          || status.foreign().contains(name)
+          || listens(name)) {
         continue;
       }
       String number = name.replace("node-", "");
@@ -252,6 +296,10 @@ final class Diagnosis {
           "the cluster has no leader although %d of %d voters answer. If this lasts longer than a few seconds, the nodes do not reach each other: check the ports between them",
           up, voters.size());
     }
+  }
+
+  private void checkNumberOfVoters() {
+    Set<String> voters = ClusterViews.voters(views());
     if (!voters.isEmpty() && voters.size() < 3) {
       add(
           "the cluster has only %d voter%s, so it stops if one of them fails. Add nodes until there are three",
@@ -375,8 +423,7 @@ final class Diagnosis {
     answer
         .health()
         .disk()
-        .filter(disk -> disk.freeBytes() < MIN_FREE_BYTES)
-        .filter(disk -> disk.freeBytes() < disk.totalBytes() * MIN_FREE_RATIO)
+        .filter(disk -> disk.warning().isPresent())
         .ifPresent(
             disk ->
                 add(
@@ -385,8 +432,8 @@ final class Diagnosis {
   }
 
   /** Reports the problems that the nodes have found, each one once. */
-  private void checkProblems() {
-    nodesBy(health -> health.problems().stream())
+  private void checkProblems(Predicate<String> isWanted) {
+    nodesBy(health -> health.problems().stream().filter(isWanted))
         .forEach((problem, names) -> add("%s: %s", String.join(", ", names), problem));
   }
 }

@@ -96,7 +96,13 @@ final class StatusCommands extends BaseCommand {
         "Asks every node, and says what is wrong and what to do.",
         "The exit code is 0 only if all is well."
       })
-  int doctor() throws InterruptedException {
+  int doctor(
+      @Option(
+              names = "--caught-up",
+              description =
+                  "Ask only whether all members answer and have caught up. Wait for this before you stop the next node.")
+          boolean caughtUp)
+      throws InterruptedException {
     RunningCluster cluster = cluster();
     PatientClient client = client();
     Survey survey = cluster.survey(client);
@@ -116,7 +122,11 @@ final class StatusCommands extends BaseCommand {
                 .ifPresentOrElse(
                     failure -> failures.put(name, failure),
                     () -> answers.put(name, node.answer())));
-    List<String> problems = new ArrayList<>(Diagnosis.of(survey.status(), answers, failures));
+    List<String> problems =
+        new ArrayList<>(
+            caughtUp
+                ? Diagnosis.ofMembers(survey.status(), answers, failures)
+                : Diagnosis.of(survey.status(), answers, failures));
     LaggingMembers lagging =
         LaggingMembers.find(
             answers,
@@ -131,8 +141,8 @@ final class StatusCommands extends BaseCommand {
       out()
           .printf(
               Locale.ROOT,
-              "all is well: %d nodes answer, %s leads%s%n",
-              answers.size(),
+              "%s, %s leads%s%n",
+              caughtUp ? allCaughtUp(answers) : "all is well: " + answers.size() + " nodes answer",
               survey.status().leader().orElse("-"),
               lag.map(text -> "; " + text).orElse(""));
     }
@@ -146,6 +156,16 @@ final class StatusCommands extends BaseCommand {
         .distinct()
         .forEach(note -> out().println("note: " + TerminalText.line(note) + "."));
     return problems.isEmpty() ? 0 : CommandLine.ExitCode.SOFTWARE;
+  }
+
+  /** Names the number of voters, so that a script can wait until a new node has become one. */
+  private static String allCaughtUp(Map<String, Diagnosis.Answer> answers) {
+    int voters =
+        ClusterViews.voters(Maps.transformValues(answers, Diagnosis.Answer::cluster).values())
+            .size();
+    return "all members answer and have caught up: "
+        + voters
+        + (voters == 1 ? " voter" : " voters");
   }
 
   /** Asks nodes at the same time, and returns the answers by the name of the node. */

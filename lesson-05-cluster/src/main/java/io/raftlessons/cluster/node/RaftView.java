@@ -174,6 +174,7 @@ record RaftView(
             problems(raft().refusedMembers(), transport.copies(), transport.refusals()));
     problems.addAll(StalledLinkWatch.problems(name(), transport.stalledLinks()));
     hungDisk(pendingSync()).ifPresent(problems::add);
+    space.latest().flatMap(Health.Disk::warning).ifPresent(problems::add);
     raft()
         .logTime()
         .flatMap(time -> distantLogTime(Duration.between(time, raft().quorumTime().orElse(time))))
@@ -187,7 +188,7 @@ record RaftView(
     if (!config.get(Settings.LOG_FSYNC)) {
       problems.add(ReachablePorts.NO_FSYNC);
     }
-    node.capacity().warning().ifPresent(problems::add);
+    node.capacity().warning().map(this::withDataHolders).ifPresent(problems::add);
     if (node.machine().services().hasDeployments()) {
       node.capacity().journalWarning().ifPresent(problems::add);
     }
@@ -198,6 +199,11 @@ record RaftView(
     archive.map(Archive::status).flatMap(ArchiveStatus::pruneWarning).ifPresent(problems::add);
     tls.map(own -> own.problems(Instant.now())).ifPresent(problems::addAll);
     return problems;
+  }
+
+  private String withDataHolders(String warning) {
+    long builtInBytes = node.capacity().stateBytes() - node.machine().services().heapBytes();
+    return warning + ". The most data is stored by " + calls().state().dataHolders(builtInBytes);
   }
 
   /**

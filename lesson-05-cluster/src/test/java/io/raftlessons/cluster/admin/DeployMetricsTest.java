@@ -54,13 +54,16 @@ class DeployMetricsTest {
   }
 
   @Test
-  void metricsOfTheJournalsHaveTheValuesOfTheReport() {
+  void metricsOfTheLimitsHaveTheValuesOfTheReport() {
     try (NodeMetrics metrics = new NodeMetrics(new FakeNode())) {
       String labels = "{cluster_name=\"test\",node_name=\"node-1\"} ";
       assertThat(metrics.scrape())
           .contains(
               "raft_journals_used_bytes" + labels + "70.0",
               "raft_journals_limit_bytes" + labels + "80.0",
+              "raft_object_state_used_bytes" + labels + "50.0",
+              "raft_object_state_limit_bytes" + labels + "90.0",
+              "raft_blocked_calls" + labels + "7.0",
               "raft_journals_stalled" + labels + "1.0");
     }
   }

@@ -11,6 +11,7 @@ import io.raftlessons.cluster.partition.PartitionStatus;
 import io.raftlessons.cluster.services.monitor.CallReport;
 import io.raftlessons.cluster.services.monitor.HandlerName;
 import io.raftlessons.cluster.services.monitor.JournalReport;
+import io.raftlessons.cluster.services.monitor.StateReport;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -91,6 +92,8 @@ public final class FakeNode implements NodeView {
             80,
             true,
             List.of(new JournalReport.Calls("Bank/pay", 2, 60, List.of("an awakeable"))),
-            List.of()));
+            List.of()),
+        new StateReport(Map.of("Bank", 30L, "Chat", 20L), 90),
+        7);
   }
 }

@@ -261,4 +261,57 @@ class DiagnosisTest {
         .asString()
         .contains("num-retained: 2 on node-3; unset on node-2");
   }
+
+  @Test
+  void smallDiskIsReportedOnceFromEightyPercentOn() {
+    String health =
+        HEALTH
+            .replace("50000000000", "190000000")
+            .replace("90000000000", "1000000000")
+            .replace("[]", "[\"" + Health.Disk.NEARLY_FULL + "\"]");
+    answer("node-2", "follower", health, 0);
+    assertThat(problems())
+        .singleElement()
+        .asString()
+        .startsWith("the disk of node-2 is nearly full");
+  }
+
+  private List<String> problemsOfMembers() {
+    return Diagnosis.ofMembers(
+        AdminJson.MAPPER.readValue(status, StatusReport.class), answers, failures);
+  }
+
+  @Test
+  void membersHaveCaughtUpDespiteFailingCallsAndDifferentVersionsAndClocks() {
+    String health = HEALTH.replace("1.0", "0.9").replace("[]", "[\"calls of A/b keep failing\"]");
+    answer("node-2", "follower", health, 2_300);
+    assertThat(problems()).hasSize(3);
+    assertThat(problemsOfMembers()).isEmpty();
+  }
+
+  @Test
+  void membersHaveCaughtUpAlthoughARemovedNodeIsStopped() {
+    status = status.replace("}]}", "}, {\"node\": \"node-4\", \"state\": \"stopped\"}]}");
+    assertThat(problems()).hasSize(1);
+    assertThat(problemsOfMembers()).isEmpty();
+  }
+
+  @Test
+  void memberWithAHungDiskHasNotCaughtUp() {
+    answer("node-2", "follower", HEALTH.replace("[]", "[\"the disk of this node hangs\"]"), 0);
+    assertThat(problemsOfMembers()).containsExactly("node-2: the disk of this node hangs");
+  }
+
+  @Test
+  void memberThatTheLauncherDoesNotListHasNotCaughtUp() {
+    answers.remove("node-3");
+    status = status.replace("node-3", "node-4");
+    assertThat(problemsOfMembers()).singleElement().asString().startsWith("node-3 is a member");
+  }
+
+  @Test
+  void membersHaveNotCaughtUpIfNoNodeAnswers() {
+    answers.clear();
+    assertThat(problemsOfMembers()).hasSize(3);
+  }
 }

@@ -212,4 +212,26 @@ class DoctorCommandTest {
     assertThat(result.out()).startsWith("all is well").containsOnlyOnce("note: a call is paused.");
     assertThat(result.code()).isZero();
   }
+
+  @Test
+  void onlyMemberHasCaughtUpAlthoughTheSettingsNameRemovedNodes() {
+    join(1, "8", 1, 1);
+    nodes.get(2).stop(0);
+    nodes.get(3).stop(0);
+
+    Result result = commands.run("doctor", "--caught-up", "--admin", urls(0));
+    assertThat(result.out()).startsWith("all members answer and have caught up: 1 voter, node-1");
+    assertThat(result.code()).isZero();
+  }
+
+  @Test
+  void membersHaveNotCaughtUpWhileOneDoesNotAnswer() {
+    join(1, "7", 2, 1, 2, 3);
+    join(2, "7", 2, 1, 2, 3);
+    nodes.get(3).stop(0);
+
+    Result result = commands.run("doctor", "--caught-up", "--admin", urls(0));
+    assertThat(result.out()).startsWith("* node-3 does not answer");
+    assertThat(result.code()).isEqualTo(1);
+  }
 }

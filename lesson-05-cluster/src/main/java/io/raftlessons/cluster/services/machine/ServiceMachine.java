@@ -349,6 +349,17 @@ public final class ServiceMachine {
     return limits.share(1, Usage.getDefaultInstance()).clients();
   }
 
+  /** Returns the size of the state of each service's objects and workflows, in bytes. */
+  public Map<String, Long> stateBytesByService() {
+    return objects.weightByService();
+  }
+
+  /** Returns the limit for the state of the objects and workflows of all partitions, in bytes. */
+  public long stateLimit() {
+    // Until a service is registered, the field "limits" has version 0, which lacks this limit.
+    return newestLimits.forHeap(heap).maxStateBytes();
+  }
+
   /**
    * Returns whether an invocation keeps {@link DeadlockDetector} from acting, whatever its size.
    */

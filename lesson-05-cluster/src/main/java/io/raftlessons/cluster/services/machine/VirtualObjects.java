@@ -1,10 +1,17 @@
 package io.raftlessons.cluster.services.machine;
 
 import io.raftlessons.replication.keyvalue.PersistentMap;
+import java.util.Collections;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** Stores the states of virtual objects and workflows, except empty states. */
 final class VirtualObjects {
+  static final String STATE_FULL = "the state of all objects would be larger than";
+  static final String CLUSTER_FULL =
+      "the cluster is full; delete data, and this call continues, or kill it";
+
   /** About what an object needs in memory in addition to its key and its entries. */
   private static final long OVERHEAD = 128;
 
@@ -16,6 +23,11 @@ final class VirtualObjects {
 
   /** The size of all objects in bytes. All replicas must compute the same. */
   private long weight;
+
+  /**
+   * The parts of {@link #weight} by service, so that no report has to read all objects. None is 0.
+   */
+  private final Map<String, Long> weightByService = new TreeMap<>();
 
   /** The number of entries of all objects. */
   private long entries;
@@ -30,7 +42,7 @@ final class VirtualObjects {
     this.limits = limits;
     this.objects = objects;
     for (PersistentMap.Entry<ObjectId, VirtualObject> object : objects) {
-      weight += weight(object.key(), object.value());
+      addWeight(object.key(), weight(object.key(), object.value()));
       entries += object.value().size();
     }
   }
@@ -45,11 +57,14 @@ final class VirtualObjects {
     return weight;
   }
 
+  Map<String, Long> weightByService() {
+    return Collections.unmodifiableMap(weightByService);
+  }
+
   /** Checks that the cluster was not full when the leader appended the current command. */
   void requireNotFull() throws RefusedCommandException {
     if (full) {
-      throw RefusedCommandException.lacksRoom(
-          "the cluster is full; delete data, and this call continues, or kill it");
+      throw RefusedCommandException.lacksRoom(CLUSTER_FULL);
     }
   }
 
@@ -75,16 +90,24 @@ final class VirtualObjects {
       throw RefusedCommandException.lacksRoom(
           String.format(
               Locale.ROOT,
-              "the state of all objects would be larger than %d bytes; clear state that is no longer needed, and this call continues, or kill it",
+              "%s %d bytes; clear state that is no longer needed, and this call continues, or kill it",
+              STATE_FULL,
               limits.maxStateBytes()));
     }
     put(id, changed);
   }
 
   private void put(ObjectId id, VirtualObject changed) {
-    weight += weight(id, changed) - weight(id, get(id));
+    addWeight(id, weight(id, changed) - weight(id, get(id)));
     entries += changed.size() - get(id).size();
     objects = changed.weight() == 0 ? objects.without(id) : objects.with(id, changed);
+  }
+
+  private void addWeight(ObjectId id, long bytes) {
+    weight += bytes;
+    if (weightByService.merge(id.service(), bytes, Long::sum) == 0) {
+      weightByService.remove(id.service());
+    }
   }
 
   void remove(ObjectId id) {

@@ -19,13 +19,16 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Watches the calls of registered services for metrics, {@code GET /health} and the node's log. It
- * only reads the state machines.
+ * Watches the calls and the state of registered services for metrics, {@code GET /health} and the
+ * node's log. It only reads the state machines.
  *
  * <p>Only the node that has started an attempt counts and logs its failure. So a node that replays
  * the partition's log reports nothing again. Every node reports all calls that are paused, keep
@@ -40,6 +43,11 @@ public final class CallMonitor {
 
   /** The pause between two scans. */
   private static final long SCAN_NANOS = 1_000_000_000;
+
+  /** The pause between two lines in the log about nearly full state. */
+  private static final long STATE_WARNING_NANOS = TimeUnit.HOURS.toNanos(1);
+
+  private static final Logger LOG = LoggerFactory.getLogger(CallMonitor.class);
 
   /** The numbers of one handler, as in {@link CallReport.Counts}. */
   private static final class Tally {
@@ -104,6 +112,9 @@ public final class CallMonitor {
   private final RecentLimits recentLimits = new RecentLimits();
   private final JournalWatch journals;
   private final Map<HandlerName, Tally> tallies = new TreeMap<>();
+
+  /** The earliest time of the next line about nearly full state, by the clock of the loop. */
+  private long nextStateWarning = Long.MIN_VALUE;
 
   /** The result of the last scan. */
   private volatile CallReport report = CallReport.EMPTY;
@@ -265,6 +276,9 @@ public final class CallMonitor {
     JournalReport room = journals.scan();
     List<String> problems = new ArrayList<>();
     journals.problem().ifPresent(problems::add);
+    StateReport state = StateReport.of(partitions.stream().map(Partition::machine).toList());
+    state.problem().ifPresent(problems::add);
+    state.problem().ifPresent(this::warnOfState);
     problems.addAll(stuck.problems());
     List<String> notes = new ArrayList<>(stuck.notes());
     if (now.isPresent()) {
@@ -276,7 +290,16 @@ public final class CallMonitor {
             tallies.values().stream().map(Tally::counts).toList(),
             List.copyOf(problems),
             List.copyOf(notes),
-            room);
+            room,
+            state,
+            stuck.blockedCalls());
+  }
+
+  private void warnOfState(String problem) {
+    if (loop.now() >= nextStateWarning) {
+      nextStateWarning = loop.now() + STATE_WARNING_NANOS;
+      LOG.warn(problem);
+    }
   }
 
   private Tally tally(HandlerName name) {

@@ -6,7 +6,9 @@ import io.raftlessons.cluster.services.monitor.JournalReport.Calls;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -113,7 +115,7 @@ final class JournalWatch {
 
   /**
    * Returns the text for {@code GET /health}; empty unless the journals were nearly full for ten
-   * seconds. The text names handlers only while their calls stand still, because the page lists
+   * seconds. The text has sizes and waits only while the calls stand still, because the page lists
    * each new text as an event.
    */
   Optional<String> problem() {
@@ -132,9 +134,11 @@ final class JournalWatch {
                 percent,
                 limit);
     if (!standsStill()) {
+      Map<String, Long> bytes = new TreeMap<>();
+      holders.forEach(calls -> bytes.put(calls.handler(), calls.bytes()));
       return Optional.of(
-          state
-              + ". The field 'journals' of GET /health names the handlers that hold the room. Send fewer or smaller calls, or restart all nodes with a larger --heap");
+          "%s. The most room is held by %s; the field 'journals' of GET /health has the sizes. Send fewer or smaller calls, or restart all nodes with a larger --heap"
+              .formatted(state, LargestHolders.names(bytes)));
     }
     return Optional.of(
         "%s. The room is held by %s. %s'cluster invocations SERVICE' lists the calls. Let them continue, end some with 'cluster invocations ID --kill', or restart all nodes with a larger --heap"

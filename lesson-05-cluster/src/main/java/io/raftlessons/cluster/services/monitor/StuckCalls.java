@@ -1,16 +1,22 @@
 package io.raftlessons.cluster.services.monitor;
 
+import com.google.common.collect.Multiset;
+import com.google.common.collect.TreeMultiset;
 import io.raftlessons.cluster.services.machine.Invocation;
+import io.raftlessons.cluster.services.machine.SharedLimit;
 import io.raftlessons.cluster.services.machine.wire.InvocationState;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Counts the calls that are paused or keep failing at one moment, by handler. */
+/** Counts the calls that are paused, keep failing or wait at a limit at one moment, by handler. */
 final class StuckCalls {
   /** Failures in a row from which a call keeps failing. The default retries need 8 s for them. */
   private static final int MANY_FAILURES = 5;
@@ -28,19 +34,30 @@ final class StuckCalls {
   final SortedMap<HandlerName, Long> paused = new TreeMap<>();
   final SortedMap<HandlerName, Long> pausedByOperator = new TreeMap<>();
 
+  /** The handler of each call that waits at a limit. */
+  private final Map<SharedLimit, Multiset<HandlerName>> blocked = new EnumMap<>(SharedLimit.class);
+
   /**
-   * Counts a call if it is stuck. A call that waits for room is left to {@link JournalWatch},
-   * because its service needs no repair.
+   * Counts a call if it is stuck. A call that waits for room in the journals is left to {@link
+   * JournalWatch}, because its service needs no repair.
    *
    * @param isOutOfAttempts whether the retry policy has paused the call
    * @param logTime the log time in milliseconds; empty if this node does not know it
    */
   void add(Invocation call, boolean isOutOfAttempts, OptionalLong logTime) {
+    Optional<SharedLimit> limit = SharedLimit.blocking(call);
     if (call.isPaused()) {
       (isOutOfAttempts ? paused : pausedByOperator).merge(HandlerName.of(call), 1L, Long::sum);
+    } else if (limit.isPresent()) {
+      blocked.computeIfAbsent(limit.get(), any -> TreeMultiset.create()).add(HandlerName.of(call));
     } else if (!call.waitsForRoom() && keepsFailing(call.state(), logTime)) {
       failing.merge(HandlerName.of(call), 1L, Long::sum);
     }
+  }
+
+  /** Returns the number of calls that wait at a {@link SharedLimit}. */
+  long blockedCalls() {
+    return blocked.values().stream().mapToLong(Multiset::size).sum();
   }
 
   private static boolean keepsFailing(InvocationState call, OptionalLong logTime) {
@@ -59,6 +76,11 @@ final class StuckCalls {
    */
   List<String> problems() {
     List<String> problems = new ArrayList<>();
+    blocked.forEach(
+        (limit, handlers) ->
+            problems.add(
+                "calls of %s wait, because they have reached the limit for %s. %s, or restart all nodes with a larger 'heap'. When there is room, the calls continue within about a minute"
+                    .formatted(names(handlers.elementSet()), limit.subject(), limit.remedy())));
     if (!paused.isEmpty()) {
       problems.add(
           "calls of %s are paused, and nothing retries them. 'cluster invocations --status paused' shows their errors. Repair the service, then add --resume to that command, or --cancel to end the calls"

@@ -153,7 +153,7 @@ class FullJournalsReportTest {
       assertThat(report.usedBytes()).isGreaterThan(report.limitBytes());
       assertThat(report.stalled()).isFalse();
     }
-    assertThat(problem()).contains("100 % full").doesNotContain("Greeter");
+    assertThat(problem()).contains("100 % full", "held by Greeter/greet;");
   }
 
   @Test

@@ -1,0 +1,63 @@
+package io.raftlessons.cluster.services.monitor;
+
+import com.google.common.collect.ImmutableMap;
+import io.raftlessons.cluster.services.machine.ServiceMachine;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * How much of its limit the state of all objects and workflows uses. Immutable.
+ *
+ * @param bytesByService the size of the state of each service that has any
+ * @param limitBytes the total size from which calls that add state wait
+ */
+public record StateReport(Map<String, Long> bytesByService, long limitBytes) {
+  public static final StateReport EMPTY = new StateReport(Map.of(), 0);
+
+  private static final int WARNING_PERCENT = 80;
+
+  /** Adds up the state of all partitions. The cost does not depend on the number of objects. */
+  static StateReport of(List<ServiceMachine> machines) {
+    Map<String, Long> sums = new TreeMap<>();
+    for (ServiceMachine machine : machines) {
+      machine
+          .stateBytesByService()
+          .forEach((service, bytes) -> sums.merge(service, bytes, Long::sum));
+    }
+    // A partition learns of a larger heap only with the next command of its leader.
+    long limit = machines.stream().mapToLong(ServiceMachine::stateLimit).max().orElseThrow();
+    return new StateReport(ImmutableMap.copyOf(sums), limit);
+  }
+
+  public long usedBytes() {
+    return bytesByService.values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  /**
+   * Returns the text for {@code GET /health}; empty below 80 %. The percentage is a multiple of 5,
+   * because the page lists each new text as an event.
+   */
+  Optional<String> problem() {
+    long percent = limitBytes == 0 ? 0 : 20 * usedBytes() / limitBytes * 5;
+    if (percent < WARNING_PERCENT) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        String.format(
+            Locale.ROOT,
+            "the state of all objects and workflows is at least %d %% full. At its limit of %d MiB, all calls that add state wait. The most state is held by %s. 'cluster services state SERVICE' lists the keys, also those of finished workflows. Delete state that you no longer need with 'cluster services state SERVICE KEY --clear', or restart all nodes with a larger 'heap': each GiB that you set holds about 190 MiB",
+            percent,
+            limitBytes >> 20,
+            LargestHolders.names(bytesByService)));
+  }
+
+  /** Returns the names of the services that store the most data, including the built-in ones. */
+  public String dataHolders(long builtInBytes) {
+    Map<String, Long> all = new TreeMap<>(bytesByService);
+    all.put("the built-in services", builtInBytes);
+    return LargestHolders.names(all);
+  }
+}

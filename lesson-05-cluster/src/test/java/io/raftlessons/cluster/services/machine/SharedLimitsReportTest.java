@@ -1,0 +1,150 @@
+package io.raftlessons.cluster.services.machine;
+
+import static io.raftlessons.cluster.services.machine.ServiceMessages.END;
+import static io.raftlessons.cluster.services.machine.ServiceMessages.call;
+import static io.raftlessons.cluster.services.machine.ServiceMessages.error;
+import static io.raftlessons.cluster.services.machine.ServiceMessages.output;
+import static io.raftlessons.cluster.services.machine.ServiceMessages.setState;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlessons.cluster.group.Place;
+import io.raftlessons.cluster.log.RuleLevel;
+import io.raftlessons.cluster.router.VirtualLoop;
+import io.raftlessons.cluster.services.monitor.CallMonitor;
+import io.raftlessons.cluster.services.monitor.CallReport;
+import io.raftlessons.cluster.services.monitor.StateReport;
+import io.raftlessons.cluster.services.wire.ClearState;
+import io.raftlessons.cluster.services.wire.Due;
+import io.raftlessons.cluster.services.wire.ServiceCommand;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+
+/** Fills the room that all services share, and reads what the monitor tells operators. */
+class SharedLimitsReportTest {
+  private static final int LIMIT = 1 << 20;
+
+  /** A value with which an object takes a little more than 1 % of the limit. */
+  private static final String DOCUMENT = "x".repeat(10_350);
+
+  private final LocalPartitions cluster =
+      new LocalPartitions(
+          1, 3, new Limits(20_000, 30, 20_000, LIMIT, 500, LIMIT, LIMIT, 3, 600_000, 600_000));
+  private final VirtualLoop loop = new VirtualLoop();
+  private final CallMonitor monitor =
+      new CallMonitor(
+          loop,
+          Place.partitions(3).stream().map(cluster.machines::at).toList(),
+          number -> true,
+          () -> OptionalLong.of(cluster.time));
+
+  SharedLimitsReportTest() {
+    RuleLevel.LATEST.writeTo(
+        cluster.room.setRetention(600_000).setOutputBytes(LIMIT).setPinnedBytes(LIMIT));
+    cluster.register(Replica.deployment("dp_1"));
+    monitor.start();
+  }
+
+  /** Lets a handler store a document under each of some new keys, and end. */
+  private void store(String service, String handler, int documents) {
+    for (int i = 0; i < documents; i++) {
+      String id =
+          cluster.call(Invocation.target(service, "anna" + cluster.commands(), handler), "");
+      cluster.says(id, setState("text", DOCUMENT), output(""), END);
+    }
+  }
+
+  private CallReport scan() {
+    loop.advance(Duration.ofSeconds(1).toNanos());
+    return monitor.report();
+  }
+
+  /** Returns the problems at a time at which a call that has failed once counts as failing. */
+  private String laterProblems() {
+    cluster.time += 120_000;
+    return String.join("\n", scan().problems());
+  }
+
+  @Test
+  void stateIsAProblemFromEightyPercentOnThatNamesItsLargeHoldersButNoKeys() {
+    store("Counter", "add", 79);
+    assertThat(scan().problems()).isEmpty();
+
+    store("Signup", "run", 1);
+    assertThat(laterProblems()).contains("80 % full", "held by Counter.").doesNotContain("anna");
+
+    store("Signup", "run", 10);
+    assertThat(laterProblems()).contains("90 % full", "held by Counter, Signup.");
+  }
+
+  @Test
+  void deletionOfStateEndsTheProblem() {
+    store("Signup", "run", 90);
+    ClearState clear = ClearState.newBuilder().setService("Signup").build();
+    for (Place place : Place.partitions(3)) {
+      cluster.apply(place, ServiceCommand.newBuilder().setClearState(clear));
+    }
+    assertThat(scan().state().bytesByService()).isEmpty();
+    assertThat(scan().problems()).isEmpty();
+  }
+
+  @Test
+  void largerHeapEndsTheProblem() {
+    store("Counter", "add", 90);
+    cluster.apply(
+        Place.of(0),
+        ServiceCommand.newBuilder().setEpoch(1).setHeap(512).setDue(Due.getDefaultInstance()));
+    assertThat(scan().state().limitBytes()).isEqualTo(2 * LIMIT);
+    assertThat(scan().problems()).isEmpty();
+  }
+
+  @Test
+  void sizesOfTheServicesSurviveARestore() throws IOException {
+    store("Counter", "add", 5);
+    StateReport before = scan().state();
+    cluster.restore(cluster.snapshot());
+    assertThat(scan().state()).isEqualTo(before);
+  }
+
+  @Test
+  void builtInServicesAreNamedOnlyIfTheyHoldMuchOfTheData() {
+    store("Counter", "add", 50);
+    assertThat(scan().state().dataHolders(1_000)).isEqualTo("Counter");
+    assertThat(scan().state().dataHolders(LIMIT)).isEqualTo("Counter, the built-in services");
+  }
+
+  @Test
+  void callsAtTheLimitForStateAreBlockedAndNotFailing() {
+    store("Counter", "add", 130);
+    assertBlocked("Counter/add", "the state of all objects");
+  }
+
+  @Test
+  void callInAFullClusterIsBlockedAndNotFailing() {
+    cluster.isFull = true;
+    store("Counter", "add", 1);
+    assertBlocked("Counter/add", "the data of the cluster");
+  }
+
+  @Test
+  void callAtTheLimitForKeysIsBlockedAndNotFailing() {
+    cluster.room.setRefuseKeysOfHandlers(true);
+    cluster.says(cluster.call("Greeter/relay", ""), call(1, "Signup/anna/run"));
+    assertBlocked("Greeter/relay", "idempotency keys");
+  }
+
+  private void assertBlocked(String handler, String limit) {
+    assertThat(laterProblems())
+        .contains("calls of " + handler + " wait, because they have reached the limit for " + limit)
+        .doesNotContain("repair");
+    assertThat(scan().blockedCalls()).isEqualTo(cluster.running().size());
+    assertThat(scan().handlers()).noneMatch(counts -> counts.failing() > 0);
+  }
+
+  @Test
+  void handlerThatThrowsTheTextOfALimitIsFailing() {
+    cluster.says(cluster.call("Greeter/greet", ""), error(VirtualObjects.CLUSTER_FULL));
+    assertThat(laterProblems()).contains("keep failing").doesNotContain("limit");
+  }
+}
