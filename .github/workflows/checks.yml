@@ -27,7 +27,7 @@ jobs:
           - compile static tests repository
           - clusters package
           - more-clusters
-          - slow more-slow examples
+          - slow more-slow examples alerts
           - browser chapter site
           - bugs simulations variants
     runs-on: ubuntu-latest
@@ -42,6 +42,8 @@ jobs:
           distribution: temurin
           java-version: 17
           cache: maven
+      - if: contains(matrix.stages, 'alerts')
+        run: sudo apt-get update -q && sudo apt-get install -q -y --no-install-recommends prometheus
       - run: .ci/run ${{ matrix.stages }}
         env:
           CI: 'true'

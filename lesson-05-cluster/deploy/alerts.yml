@@ -1,5 +1,5 @@
 # Rules for Prometheus. "critical" means that clients are affected, or that data may be lost.
-# The commands are those of the program "cluster".
+# The commands are those of the program "cluster". alerts-test.yml tests each rule.
 groups:
   - name: raft-availability
     rules:
@@ -9,7 +9,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} does not answer."
-          action: "Start the node, or replace its machine. Until then, do not stop another node."
+          action: "Start the node, or replace its machine. Until then, do not stop another node. If you have removed the node from the cluster, delete its scrape target."
 
       - alert: RaftMajorityDown
         expr: sum(up{job="raft"}) <= count(up{job="raft"}) / 2
@@ -51,8 +51,15 @@ groups:
           summary: "{{ $labels.node_name }} reports {{ $value }} problems, such as an old certificate or a refused node."
           action: "Run 'cluster doctor'. It says what is wrong and what to do."
 
+      # The rule takes the cluster's highest term, because the term of a new node jumps from 0. It allows
+      # one more election for each node that has restarted, because a leader hands over before it stops.
       - alert: RaftLeaderChangesOften
-        expr: max by (cluster_name) (delta(raft_term[15m])) > 5
+        expr: |
+          max by (cluster_name) (raft_term) - min_over_time(max by (cluster_name) (raft_term)[15m:15s])
+            > 5 + (
+              count by (cluster_name) (changes(process_start_time_seconds[15m]) > 0)
+                or 0 * max by (cluster_name) (raft_term)
+            )
         labels: {severity: warning}
         annotations:
           summary: "There were about {{ $value | humanize }} elections in 15 minutes."
@@ -60,9 +67,11 @@ groups:
 
   - name: raft-requests
     rules:
+      # A registered handler chooses its own status and duration, so these rules leave them out. They
+      # use "!=", which also selects the requests of nodes up to 0.17, whose metric lacks the label.
       - alert: RaftRequestsFail
         expr: |
-          sum by (cluster_name) (rate(raft_ingress_requests_seconds_count{status=~"5.."}[5m]))
+          sum by (cluster_name) (rate(raft_ingress_requests_seconds_count{status=~"5..", waited_for!="handler"}[5m]))
             / sum by (cluster_name) (rate(raft_ingress_requests_seconds_count[5m])) > 0.01
         for: 5m
         labels: {severity: critical}
@@ -71,17 +80,23 @@ groups:
           action: "If there is another alert, follow that one. Otherwise, read the nodes' logs."
 
       - alert: RaftOverloaded
-        expr: sum by (cluster_name, node_name) (rate(raft_ingress_requests_seconds_count{status="429"}[5m])) > 0
+        expr: sum by (cluster_name, node_name) (rate(raft_ingress_requests_seconds_count{status="429", waited_for!="handler"}[5m])) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.node_name }} refuses requests, because it handles too many at once."
-          action: "Spread the clients over all nodes, or reduce their number of parallel requests."
+          summary: "{{ $labels.node_name }} refuses requests, because it handles too many at once or lacks the memory for them."
+          action: "If 'cluster doctor' names a limit, follow its advice. Otherwise, spread the clients over all nodes, or reduce their number of parallel requests."
 
+      # A request that waits for a handler counts with the time until the cluster has accepted its call.
       - alert: RaftRequestsSlow
         expr: |
-          sum by (cluster_name) (rate(raft_ingress_requests_seconds_sum[5m]))
-            / sum by (cluster_name) (rate(raft_ingress_requests_seconds_count[5m])) > 0.5
+          sum by (cluster_name) (
+            rate(raft_ingress_requests_seconds_sum{waited_for!="handler"}[5m])
+              or rate(raft_ingress_acceptance_seconds_sum[5m])
+          ) / sum by (cluster_name) (
+            rate(raft_ingress_requests_seconds_count{waited_for!="handler"}[5m])
+              or rate(raft_ingress_acceptance_seconds_count[5m])
+          ) > 0.5
         for: 10m
         labels: {severity: warning}
         annotations:
@@ -107,6 +122,22 @@ groups:
           summary: "{{ $value }} calls of {{ $labels.service }}/{{ $labels.handler }} are paused after failures, and nothing retries them."
           action: "'cluster invocations --status paused' shows their errors. Repair the service, then add --resume to that command."
 
+      - alert: RaftCallsBlocked
+        expr: max by (cluster_name) (raft_blocked_calls) > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} accepted calls wait, because {{ $labels.cluster_name }} has reached a memory limit."
+          action: "'cluster doctor' names the limit and its remedy. The calls continue when there is room."
+
+      - alert: RaftObjectStateNearlyFull
+        expr: max by (cluster_name) (raft_object_state_used_bytes / raft_object_state_limit_bytes) >= 0.8
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The state of all objects and workflows of {{ $labels.cluster_name }} is {{ $value | humanizePercentage }} full. At 100 %, all calls that add state wait."
+          action: "'cluster doctor' names the services that hold the room. Delete state that you no longer need, or increase the heap of all nodes, one node at a time."
+
       - alert: RaftJournalsNearlyFull
         expr: max by (cluster_name) (raft_journals_used_bytes / raft_journals_limit_bytes) >= 0.8
         for: 1m
@@ -124,16 +155,18 @@ groups:
 
   - name: raft-data
     rules:
+      # Prometheus scrapes the nodes at different moments. Without the offset, the records between two
+      # scrapes of a busy cluster would count as a lag.
       - alert: RaftNodeFallsBehind
         expr: |
-          max by (cluster_name, partition) (raft_partition_applied_lsn)
+          max by (cluster_name, partition) (raft_partition_applied_lsn offset 1m)
             - on (cluster_name, partition) group_right raft_partition_applied_lsn > 10000
-          or max by (cluster_name) (raft_commit_index)
+          or max by (cluster_name) (raft_commit_index offset 1m)
             - on (cluster_name) group_right raft_applied_index > 10000
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.node_name }} is {{ $value }} log records behind."
+          summary: "{{ $labels.node_name }} is at least {{ $value }} log records behind."
           action: "Check the disk and the network of this node. Until it has caught up, do not stop another node."
 
       - alert: RaftSnapshotsNotCopied
@@ -168,6 +201,14 @@ groups:
         annotations:
           summary: "A sync on {{ $labels.node_name }} has not ended after {{ $value | humanizeDuration }}. The node stores nothing."
           action: "Check the disk of this node, or replace its machine. Until then, do not stop another node."
+
+      - alert: RaftDiskSpaceLow
+        expr: raft_disk_free_bytes / raft_disk_total_bytes < 0.2
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Only {{ $value | humanizePercentage }} of the disk of {{ $labels.node_name }} are free."
+          action: "Delete other files, or enlarge the disk. A node with a full disk stops."
 
       - alert: RaftDiskNearlyFull
         expr: raft_disk_free_bytes / raft_disk_total_bytes < 0.1
