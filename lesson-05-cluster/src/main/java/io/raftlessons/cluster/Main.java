@@ -3,6 +3,7 @@ package io.raftlessons.cluster;
 import io.raftlessons.cluster.launcher.ClusterCommand;
 import io.raftlessons.cluster.node.GrpcLog;
 import io.raftlessons.cluster.node.OutputQueue;
+import io.raftlessons.cluster.security.NativeCrypto;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
 
@@ -11,6 +12,7 @@ public final class Main {
   private Main() {}
 
   public static void main(String[] args) {
+    NativeCrypto.preventImplicitLoading();
     if (ClusterCommand.runsNodes(args)) {
       OutputQueue.install();
     }

@@ -10,6 +10,7 @@ import io.raftlessons.cluster.node.StartProgress;
 import io.raftlessons.cluster.operator.CreationClaim;
 import io.raftlessons.cluster.operator.NodeCalls;
 import io.raftlessons.cluster.security.ClusterTls;
+import io.raftlessons.cluster.security.NativeCrypto;
 import io.raftlessons.cluster.security.ReachablePorts;
 import io.raftlessons.runtime.PeerTls;
 import java.io.Closeable;
@@ -75,6 +76,7 @@ final class RunNodeCommand extends BaseCommand {
     }
     new LoopbackCheck(config).warning(!directory.hasCluster()).ifPresent(log()::warn);
     directory.create();
+    NativeCrypto.installFor(config);
     Optional<PeerTls> tls = ClusterTls.of(config, config.clusterName()).map(ClusterTls::peers);
     InetSocketAddress port =
         new InetSocketAddress(config.bindAddress(), config.port(config.thisNode(), Listener.NODE));

@@ -1,10 +1,12 @@
 package io.raftlessons.cluster.node;
 
+import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.ConfigException;
 import io.raftlessons.cluster.config.ConfigLoader;
 import io.raftlessons.cluster.config.LocalFiles;
 import io.raftlessons.cluster.config.SettingFlags;
 import io.raftlessons.cluster.config.Settings;
+import io.raftlessons.cluster.security.NativeCrypto;
 import io.raftlessons.runtime.Reasons;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -125,6 +127,7 @@ public final class NodeMain implements Callable<Integer> {
   }
 
   public static void main(String[] args) {
+    NativeCrypto.preventImplicitLoading();
     OutputQueue.install();
     GrpcLog.install();
     CommandLine command = new CommandLine(new NodeMain(System.getenv()));
@@ -140,9 +143,11 @@ public final class NodeMain implements Callable<Integer> {
     }
     NodeProcess node;
     try {
+      ClusterConfig config = ConfigLoader.load(SettingFlags.given(spec), environment);
+      NativeCrypto.installFor(config);
       node =
           new NodeProcess(
-              ConfigLoader.load(SettingFlags.given(spec), environment),
+              config,
               bootstrap ? FirstMembers.together() : List.of(),
               together,
               mine,

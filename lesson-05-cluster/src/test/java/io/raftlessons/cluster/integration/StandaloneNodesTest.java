@@ -45,6 +45,7 @@ class StandaloneNodesTest {
   void nodesWithTlsAndTokensFindEachOtherAndAreManagedFromOutside() throws Exception {
     nodes.protect();
     nodes.start(2);
+    nodes.awaitOutput(2, "TLS uses the ");
     nodes.awaitOutput(2, "waiting for a cluster that this node can join");
     nodes.start(1);
     nodes.start(3);

@@ -1,0 +1,100 @@
+package io.raftlessons.cluster.security;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import com.amazon.corretto.crypto.provider.AmazonCorrettoCryptoProvider;
+import com.google.common.base.Throwables;
+import io.raftlessons.cluster.config.ClusterConfig;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.eclipse.jetty.util.IO;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Puts the Amazon Corretto Crypto Provider beneath the JDK's TLS, because its native code signs and
+ * encrypts faster. A provider serves the whole JVM, so only the main programs call this class.
+ */
+public final class NativeCrypto {
+  /** The system property whose value {@code false} turns the provider off. */
+  private static final String PROPERTY = "raft.nativeCrypto";
+
+  /** The provider's property that makes it ignore the native code in its jar. */
+  private static final String IGNORE_JAR = "com.amazon.corretto.crypto.provider.useExternalLib";
+
+  /** The provider's property for the directory into which it unpacks its native code. */
+  private static final String DIRECTORY = "com.amazon.corretto.crypto.provider.tmpdir";
+
+  private static final String FALLBACK = "the JDK's crypto providers, because ";
+
+  private NativeCrypto() {}
+
+  /**
+   * Keeps the JDK from loading the native code without the checks of {@link #installFor}. A Java
+   * runtime that lacks one of its own providers, as {@code jlink} builds it, searches for that
+   * provider by creating each one on the class path.
+   */
+  public static void preventImplicitLoading() {
+    System.setProperty(IGNORE_JAR, "true");
+  }
+
+  /**
+   * Installs the provider if the node uses TLS and the system supports the provider, and logs the
+   * choice. Call this method before the keys are read, or each handshake has to convert them.
+   */
+  public static void installFor(ClusterConfig config) {
+    if (config.tls().isPresent()) {
+      String provider = install();
+      // The logger is no constant, because the logging library would delay every command.
+      LoggerFactory.getLogger(NativeCrypto.class).info("TLS uses {}", provider);
+    }
+  }
+
+  /** Installs the provider if possible, and returns a description of the provider in use. */
+  private static String install() {
+    if ("false".equalsIgnoreCase(System.getProperty(PROPERTY))) {
+      return FALLBACK + PROPERTY + " is false";
+    }
+    try {
+      if (!isSupported()) {
+        return FALLBACK + "the Amazon Corretto Crypto Provider needs Linux on x86-64 with glibc";
+      }
+      load();
+      AmazonCorrettoCryptoProvider.install();
+      return "the Amazon Corretto Crypto Provider "
+          + AmazonCorrettoCryptoProvider.INSTANCE.getVersionStr();
+    } catch (IOException | RuntimeException | LinkageError e) {
+      return FALLBACK
+          + "the Amazon Corretto Crypto Provider does not load: "
+          + Throwables.getRootCause(e);
+    }
+  }
+
+  private static boolean isSupported() throws IOException {
+    return "Linux".equals(System.getProperty("os.name"))
+        && "amd64".equals(System.getProperty("os.arch"))
+        && usesGlibc(Files.readString(Path.of("/proc/self/maps"), ISO_8859_1));
+  }
+
+  /**
+   * Returns whether a process with these mapped files runs on glibc. With musl, as on Alpine,
+   * native code for glibc can crash the JVM instead of failing to load.
+   */
+  static boolean usesGlibc(String mappedFiles) {
+    boolean hasGlibc = mappedFiles.contains("/libc.so.6") || mappedFiles.contains("/libc-2.");
+    return hasGlibc && !mappedFiles.contains("/ld-musl-");
+  }
+
+  /** Loads the native code and runs its self-tests. */
+  private static void load() throws IOException {
+    Path directory = Files.createTempDirectory("raft-crypto");
+    System.setProperty(DIRECTORY, directory.toString());
+    System.clearProperty(IGNORE_JAR);
+    try {
+      AmazonCorrettoCryptoProvider.INSTANCE.assertHealthy();
+    } finally {
+      // The provider keeps a file that it cannot load, so each killed node would leave 10 MB.
+      IO.delete(directory);
+    }
+  }
+}

@@ -1,0 +1,114 @@
+package io.raftlessons.cluster.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.raftlessons.cluster.config.ConfigLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.Security;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import javax.crypto.Cipher;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Starts a JVM for each case, because native code cannot be unloaded. */
+@Tag("slow")
+@Tag("release")
+@EnabledOnOs(value = OS.LINUX, architectures = "amd64")
+class NativeCryptoTest {
+  private static final String WITHOUT_PROVIDER = "cipher=SunJCE loaded=false";
+  private static final Map<String, String> TLS =
+      Map.of(
+          "RAFT_NODE_NAME", "node-1",
+          "RAFT_TLS__CA_FILE", "ca.pem",
+          "RAFT_TLS__CERTIFICATE_FILE", "certificate.pem",
+          "RAFT_TLS__KEY_FILE", "key.pem");
+
+  @TempDir Path directory;
+
+  /** Begins as a node does, and prints which code encrypts. */
+  static final class Probe {
+    public static void main(String[] args) throws Exception {
+      NativeCrypto.preventImplicitLoading();
+      NativeCrypto.installFor(ConfigLoader.load(Map.of(), System.getenv()));
+      Security.getProviders(); // The JDK searches for all providers in its list.
+      String cipher = Cipher.getInstance("AES/GCM/NoPadding").getProvider().getName();
+      boolean loaded = Files.readString(Path.of("/proc/self/maps")).contains("libamazonCorretto");
+      System.out.println("cipher=" + cipher + " loaded=" + loaded);
+    }
+  }
+
+  @Test
+  void nodeWithTlsUsesTheProviderAndLeavesNoFile() throws Exception {
+    assumeGlibc();
+    Path temporary = Files.createDirectory(directory.resolve("temporary"));
+
+    assertThat(run(TLS, "-Djava.io.tmpdir=" + temporary))
+        .containsOnlyOnce("TLS uses the Amazon Corretto Crypto Provider")
+        .contains("cipher=AmazonCorrettoCryptoProvider loaded=true");
+    assertThat(temporary).isEmptyDirectory();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "-Draft.nativeCrypto=false,  raft.nativeCrypto is false",
+    "-Dos.arch=aarch64,          needs Linux on x86-64 with glibc",
+    "-Djava.io.tmpdir=/dev/null, does not load"
+  })
+  void nodeWithoutTheProviderLogsTheReason(String option, String reason) throws Exception {
+    assumeGlibc();
+
+    assertThat(run(TLS, option)).contains("TLS uses the JDK's", reason, WITHOUT_PROVIDER);
+  }
+
+  @Test
+  void nodeWithoutTlsLoadsNoNativeCodeEvenIfTheRuntimeLacksProviders() throws Exception {
+    assertThat(run(Map.of(), "--limit-modules=java.se,jdk.management,jdk.unsupported"))
+        .contains(WITHOUT_PROVIDER)
+        .doesNotContain("TLS uses");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "/usr/lib/x86_64-linux-gnu/libc.so.6,      true",
+    "/usr/lib64/libc-2.28.so,                  true",
+    "/lib/ld-musl-x86_64.so.1,                 false",
+    "/lib/ld-musl-x86_64.so.1 /lib/libc.so.6,  false",
+    "/usr/lib/libc.so /usr/lib/libcrypto.so.3, false"
+  })
+  void glibcIsRecognizedByTheMappedFiles(String mappedFiles, boolean expected) {
+    assertThat(NativeCrypto.usesGlibc(mappedFiles)).isEqualTo(expected);
+  }
+
+  private static void assumeGlibc() {
+    assumeTrue(Files.notExists(Path.of("/lib/ld-musl-x86_64.so.1")));
+  }
+
+  private String run(Map<String, String> settings, String option) throws Exception {
+    Path output = directory.resolve("output");
+    ProcessBuilder command =
+        new ProcessBuilder(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-XX:TieredStopAtLevel=1",
+            "-Dlogback.configurationFile=logback.xml",
+            option,
+            "-cp",
+            System.getProperty("java.class.path"),
+            Probe.class.getName());
+    command.environment().putAll(settings);
+    Process process = command.redirectErrorStream(true).redirectOutput(output.toFile()).start();
+    try {
+      assertThat(process.waitFor(2, TimeUnit.MINUTES)).isTrue();
+      return Files.readString(output);
+    } finally {
+      process.destroyForcibly();
+    }
+  }
+}
