@@ -249,6 +249,10 @@ final class PartitionReader {
         || records.getFirst() != next) {
       return;
     }
+    if (request == null && !listener.isReady()) {
+      return; // The opener of a segment reads records too, even before the partition has begun
+              // here.
+    }
     if (records.getRecordsCount() == 0 && (request == null || !request.wasSentTo(from))) {
       return; // a late answer to an empty question
     }

@@ -633,6 +633,20 @@ class PartitionLogTest {
   }
 
   @Test
+  void unrequestedRecordsAreNotDeliveredBeforeTheStateMachineIsReady() {
+    ready = false;
+    start(chain(2, CHAIN.segments().get(0), segment("s2", 3, "c", "b", "c")));
+    Records.Builder forOpener = Records.newBuilder().setFirst(1).addAllRecords(records("x", "y"));
+    answer("a", "s1", SegmentMessage.newBuilder().setRecords(forOpener));
+    assertThat(delivered).isEmpty();
+
+    ready = true;
+    at(100);
+    answerRead("x", "y");
+    assertThat(delivered).isEqualTo(records("x", "y"));
+  }
+
+  @Test
   void nodeNeedsNoSnapshotBecauseItsOwnDiskIsSlow() {
     start(CHAIN);
     receive("a", store("s1", 1, 4, "x", "y", "z"));
