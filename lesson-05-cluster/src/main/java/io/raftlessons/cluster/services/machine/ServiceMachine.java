@@ -324,6 +324,11 @@ public final class ServiceMachine {
     return controls.clear(command, id -> {});
   }
 
+  /** Returns whether an output says that the input of its invocation was discarded. */
+  public static boolean reportsDiscardedInput(ByteString output) {
+    return output.equals(LongInputs.TIMED_OUT);
+  }
+
   /** Returns whether an invocation is known to have ended. Its output may have been deleted. */
   public boolean hasEnded(String id) {
     return invocations.table().hasEnded(id);

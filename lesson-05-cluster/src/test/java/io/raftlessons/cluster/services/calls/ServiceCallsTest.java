@@ -18,6 +18,7 @@ import io.raftlessons.cluster.services.machine.Limits;
 import io.raftlessons.cluster.services.machine.Placement;
 import io.raftlessons.cluster.services.machine.ReferenceSuspensionRules;
 import io.raftlessons.cluster.services.machine.ServiceMachine;
+import io.raftlessons.cluster.services.protocol.wire.Failure;
 import io.raftlessons.cluster.services.protocol.wire.OutputCommand;
 import io.raftlessons.cluster.services.wire.ClearState;
 import io.raftlessons.cluster.services.wire.Invoke;
@@ -177,6 +178,26 @@ class ServiceCallsTest {
     calls.accept(List.of(new ServiceEvent.Ended(ID, "Greeter", "greet", said.toByteString())));
     loop.advance(0);
     assertThat(output).isCompletedWithValue(new ServiceCalls.Output("Greeter", "greet", said, 0));
+  }
+
+  @Test
+  void callThatIsCreatedAgainAfterItsInputWasDiscardedGetsTheOutputOfItsHandler() {
+    CompletableFuture<ServiceCalls.Output> output = call();
+    failAttempt(Outcome.PERHAPS_DONE);
+    Failure.Builder discarded =
+        Failure.newBuilder().setCode(408).setMessage("the client did not send the whole input");
+    end(OutputCommand.newBuilder().setFailure(discarded).build());
+    accept();
+    assertThat(output).isNotDone();
+
+    OutputCommand said = OutputCommand.newBuilder().setName("said").build();
+    end(said);
+    assertThat(output).isCompletedWithValue(new ServiceCalls.Output("Greeter", "greet", said, 0));
+  }
+
+  private void end(OutputCommand output) {
+    calls.accept(List.of(new ServiceEvent.Ended(ID, "Greeter", "greet", output.toByteString())));
+    loop.advance(0);
   }
 
   @Test
