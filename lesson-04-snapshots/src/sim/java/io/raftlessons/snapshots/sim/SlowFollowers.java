@@ -65,7 +65,7 @@ final class SlowFollowers implements Check {
     if (random.chance(0.5)) {
       if (world.fault("no room for snapshots at " + id)) {
         fill(id);
-        world.after(length, () -> full.remove(id));
+        world.after(length, () -> endFault(id));
       }
     } else if (world.fault("only " + bytesPerSecond + " bytes a second reach " + id)) {
       world.reach().count("fault: slow link");
@@ -73,6 +73,13 @@ final class SlowFollowers implements Check {
       world.after(length, () -> limitTo(id, 0));
     }
     world.after(random.between(100 * MILLI, 1_500 * MILLI), this::next);
+  }
+
+  private void endFault(String id) {
+    // After the random faults, a check may have filled the same disk and rely on its refusals.
+    if (active) {
+      clear(id);
+    }
   }
 
   private void limitTo(String id, long bytesPerSecond) {

@@ -51,4 +51,15 @@ class SlowFollowersTest {
         .isPositive();
     assertThat(run.world().reach().of("restore done")).isPositive();
   }
+
+  /** In this seed, the time of a random fault ends while a check has filled the same disk. */
+  @Test
+  @Tag("slow")
+  void diskThatACheckHasFilledStaysFull() {
+    Scenario.Run run =
+        SnapshotScenario.withSlowFollowers(SnapshotParts.all()).prepare(60_831_828_006L);
+    run.play();
+    assertThat(run.world().reach().of("log kept during an attempt to send a snapshot"))
+        .isPositive();
+  }
 }
