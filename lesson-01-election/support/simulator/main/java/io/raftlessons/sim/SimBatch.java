@@ -150,8 +150,14 @@ public final class SimBatch {
   /** A run that was recorded for a diagram, and its failure. */
   private record Traced(SimWorld world, @Nullable Throwable broken) {
     boolean failsLike(Throwable other) {
-      return broken != null && String.valueOf(broken.getMessage()).equals(other.getMessage());
+      return broken != null && reason(broken).equals(reason(other));
     }
+  }
+
+  /** Returns the message of a failure, or its class if it has no message. */
+  private static String reason(Throwable broken) {
+    String message = broken.getMessage();
+    return message == null ? broken.toString() : message;
   }
 
   private Traced trace(long seed, Plan plan) {
@@ -183,7 +189,7 @@ public final class SimBatch {
     if (again.broken() == null) {
       second = "none: the second run did not fail, so a run depends on more than its seed";
     } else if (!again.failsLike(broken)) {
-      second = String.valueOf(again.broken().getMessage());
+      second = reason(again.broken());
     }
     return String.format(
         Locale.ROOT,
@@ -191,7 +197,7 @@ public final class SimBatch {
         scenario.name(),
         seed,
         again.world().events(),
-        broken.getMessage(),
+        reason(broken),
         second);
   }
 
@@ -210,7 +216,7 @@ public final class SimBatch {
             rest("client operations", Kind.OPERATIONS, shrunk.plan(), decided, whole),
             rest("messages", Kind.MESSAGES, shrunk.plan(), decided, whole),
             late(shrunk.plan(), decided)));
-    text.append(small.broken() == null ? "" : small.broken().getMessage()).append('\n');
+    text.append(small.broken() == null ? "" : reason(small.broken())).append('\n');
     decided.faults().forEach(fault -> text.append("  ").append(fault).append('\n'));
     return text.toString();
   }

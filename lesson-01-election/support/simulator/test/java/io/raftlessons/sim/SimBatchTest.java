@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.raftlessons.election.Election;
 import io.raftlessons.election.ReferenceElection;
 import java.util.ArrayList;
+import java.util.ConcurrentModificationException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -100,6 +101,27 @@ class SimBatchTest {
                 throw new SimDisk.Crash("a call outside of all loops");
               });
       return run;
+    }
+  }
+
+  @Test
+  void reportNamesTheClassOfAnExceptionWithoutAMessage() {
+    assertThat(failure(new SimBatch(new Throwing("throwing"), REPEAT, progress::add)))
+        .hasMessageContaining("ConcurrentModificationException")
+        .hasMessageContaining("again: the same");
+  }
+
+  private record Throwing(String name) implements Scenario {
+    @Override
+    public Run prepare(long seed) {
+      return new ThrowingRun(new ElectionScenario(ReferenceElection::new).prepare(seed).world());
+    }
+  }
+
+  private record ThrowingRun(SimWorld world) implements Scenario.Run {
+    @Override
+    public void play() {
+      throw new ConcurrentModificationException();
     }
   }
 }

@@ -106,7 +106,9 @@ final class DatabaseRecoveryRun implements Scenario.Run, Check {
         () -> survivors.stream().allMatch(id -> world.core(id) != null));
     causeFaults();
     awaitProgress(survivors);
-    for (State state : refused) {
+    // A server can refuse a further state during the wait.
+    for (int i = 0; i < refused.size(); i++) {
+      State state = refused.get(i);
       await("the log does not grow", () -> acknowledged >= state.checkpoint().index());
       demand(!isCommitted(state), "a server has refused the committed " + state);
     }

@@ -48,6 +48,14 @@ class DatabaseSimulationTest {
         .ifPresent(DatabaseSimulationTest::assertRecoveriesWereReached);
   }
 
+  /** In this seed, a server refuses its database while the run checks an earlier refusal. */
+  @Test
+  void refusalDuringTheLastChecksIsCheckedToo() {
+    Scenario.Run run = new DatabaseRecoveryRun(60_831_831_310L);
+    run.play();
+    assertThat(run.world().reach().of("database with lost entries refused")).isGreaterThan(1);
+  }
+
   private static void assertRecoveriesWereReached(ReachCounters reach) {
     assertThat(
             List.of(
