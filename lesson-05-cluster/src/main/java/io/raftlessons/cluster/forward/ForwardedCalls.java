@@ -8,7 +8,9 @@ import io.raftlessons.runtime.EventLoop;
 import io.raftlessons.wire.Forward;
 import io.raftlessons.wire.ForwardReply;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 
@@ -31,6 +33,9 @@ final class ForwardedCalls {
   /** The requests that have arrived and whose reply is not sent yet. */
   private final Set<Request> held = new LinkedHashSet<>();
 
+  /** The requests that have arrived since this node started, by the name of their sender. */
+  private final Map<String, SeenRequests> seen = new TreeMap<>();
+
   /**
    * @param replies sends a reply to a node
    */
@@ -44,7 +49,14 @@ final class ForwardedCalls {
     Request request = new Request(from, forward.getRequestId());
     if (forward.hasAsksUpTo()) {
       reportHeld(from, forward.getAsksUpTo());
-    } else if (held.size() >= MAX_CALLS && !held.contains(request)) {
+      return;
+    }
+    boolean isNew = seen.computeIfAbsent(from, node -> new SeenRequests()).add(request.id());
+    if (!isNew && forward.hasCommand()) {
+      // The sender sees only one answer. If that is a refusal, no duplicate may take effect.
+      return;
+    }
+    if (held.size() >= MAX_CALLS && !held.contains(request)) {
       reply(request, ForwardReply.newBuilder().setOutcome(ForwardReply.Outcome.BUSY));
     } else if (held.add(request)) {
       execute(request, forward);

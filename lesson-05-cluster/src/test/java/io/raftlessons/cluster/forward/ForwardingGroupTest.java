@@ -37,6 +37,12 @@ class ForwardingGroupTest {
   private static final int LARGE = 900_000;
   private static final String VALUE = '"' + "x".repeat(LARGE) + '"';
 
+  private static final Reply FULL =
+      Reply.newBuilder()
+          .setStatus(Reply.Status.FULL)
+          .setRefusal(Reply.Refusal.NOT_APPENDED)
+          .build();
+
   /** One direction of a connection. It keeps the order, and takes 50 ms after the last byte. */
   private final class Link {
     long bytesPerSecond = 1_250_000;
@@ -70,6 +76,7 @@ class ForwardingGroupTest {
     Leader leader = new Leader("n2", 1);
     long commitNanos;
     int appended;
+    boolean full;
 
     @Override
     public Leader leader() {
@@ -78,6 +85,9 @@ class ForwardingGroupTest {
 
     @Override
     public CompletableFuture<byte[]> appendAsLeader(byte[] command) {
+      if (full) {
+        return CompletableFuture.completedFuture(FULL.toByteArray());
+      }
       byte[] result = machine.apply(List.of(new Command(++appended, 1, command))).get(0);
       CompletableFuture<byte[]> answer = new CompletableFuture<>();
       loop.schedule(commitNanos, () -> answer.complete(result));
@@ -191,6 +201,23 @@ class ForwardingGroupTest {
     add();
     loop.advance(DEADLINE);
     assertThat(log.appended).isOne();
+  }
+
+  @Test
+  void lateDuplicateOfARefusedCommandIsNotAppended() {
+    up.change =
+        message -> {
+          loop.schedule(2 * SECOND, () -> n2.receive(message));
+          return message;
+        };
+    log.full = true;
+    CompletableFuture<Reply> add = add();
+    loop.advance(SECOND);
+    assertThat(add).isCompletedWithValue(FULL);
+
+    log.full = false;
+    loop.advance(DEADLINE);
+    assertThat(log.appended).isZero();
   }
 
   @Test
