@@ -251,7 +251,7 @@ final class PartitionReader {
     }
     if (request == null && !listener.isReady()) {
       return; // The opener of a segment reads records too, even before the partition has begun
-              // here.
+      // here.
     }
     if (records.getRecordsCount() == 0 && (request == null || !request.wasSentTo(from))) {
       return; // a late answer to an empty question

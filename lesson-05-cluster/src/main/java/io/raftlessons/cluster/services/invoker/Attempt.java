@@ -104,10 +104,16 @@ final class Attempt {
   /** When the last message was sent or received, by the clock of the loop. */
   private long lastMessage;
 
-  /** The number of closures that the service has announced and whose results it has not sent. */
+  /**
+   * The number of closures that the service has announced and whose results are not stored. Each
+   * counts as running, because an SDK does not report whether it has started a closure.
+   */
   private int openClosures;
 
-  /** Journal entries that a drain keeps from the service; empty if there is no drain. */
+  /** Whether the attempt gives its slot to another invocation as soon as no closure runs. */
+  private boolean suspensionPostponed;
+
+  /** Journal entries that are kept from the service so that it suspends; otherwise empty. */
   private ByteString withheld = ByteString.EMPTY;
 
   /** The size of the journal with the {@link #withheld} entries. */
@@ -116,7 +122,7 @@ final class Attempt {
   /** Reads the next part of the answer; null while the attempt waits for that part. */
   private @Nullable Runnable readMore;
 
-  /** When the service was asked to suspend, by the clock of the loop. */
+  /** When the latest suspension was requested or postponed, by the clock of the loop. */
   private long askedAt;
 
   /** Whether the invocation can run again, so that the next attempt follows this one at once. */
@@ -244,17 +250,30 @@ final class Attempt {
   }
 
   void notified(List<Frame> entries, int journalSize) {
+    for (Frame entry : entries) {
+      if (entry.type() == MessageType.completionOf(MessageType.RUN)) {
+        openClosures = Math.max(0, openClosures - 1);
+      }
+    }
     if (!state.sends()) {
       return;
     }
     withheld = withheld.concat(ByteString.copyFrom(entries.stream().map(Frame::toBytes).toList()));
     entriesWithWithheld = journalSize;
+    if (suspensionPostponed && !runsClosure()) {
+      // With this result, the handler would begin its next closure and keep the slot.
+      askToSuspend(options.inactivity().plus(options.abort()));
+      return;
+    }
     if (state != AttemptState.DRAINING) {
       sendWithheld();
     }
+    suspendIfDrained();
   }
 
   private void sendWithheld() {
+    // These entries may start a closure whose announcement would cross the end of the request.
+    suspensionPostponed = false;
     if (ticket.isSmall(withheld.size())) {
       stream.send(withheld);
     } else {
@@ -276,19 +295,23 @@ final class Attempt {
     }
   }
 
-  /**
-   * Ends the request if no closure runs. An SDK may otherwise suspend a handler that has started a
-   * closure and waits for something else, and the result of that closure would be lost.
-   */
   private void suspendIfDrained() {
-    if (state == AttemptState.DRAINING && openClosures == 0) {
+    if (state == AttemptState.DRAINING && !runsClosure()) {
       endRequest();
     }
   }
 
+  /**
+   * Returns whether the request must stay open for a closure (JN-28). An SDK may otherwise suspend
+   * a handler that waits for something else, and the next attempt would run the closure again.
+   */
+  boolean runsClosure() {
+    return openClosures > 0;
+  }
+
   /** Returns whether a closure runs and the service has been silent for this time. */
   boolean runsClosureFor(Duration time) {
-    return openClosures > 0 && state.receives() && loop.now() - lastMessage >= time.toNanos();
+    return runsClosure() && state.receives() && loop.now() - lastMessage >= time.toNanos();
   }
 
   /** Lets the handler continue after a drain. If it was asked to suspend, a new attempt follows. */
@@ -367,7 +390,6 @@ final class Attempt {
     active();
     memory.received(bytes.size());
     decode(bytes, options.partBytes());
-    suspendIfDrained();
     readMore = more;
     readMoreIfPossible();
   }
@@ -448,8 +470,6 @@ final class Attempt {
     collected = collected.concat(piece.bytes());
     if (piece.isLast() && piece.type() == MessageType.RUN) {
       openClosures++;
-    } else if (piece.isLast() && piece.type() == MessageType.PROPOSE_RUN_COMPLETION) {
-      openClosures = Math.max(0, openClosures - 1);
     }
     boolean last = piece.isLast() && MessageType.endsAttempt(piece.type());
     if (last) {
@@ -620,9 +640,10 @@ final class Attempt {
   /**
    * Asks the service to suspend if no message has passed for this time, because another invocation
    * needs the slot. A service that has not answered yet is not asked, because it may still be
-   * starting.
+   * starting. A running closure postpones the request.
    *
-   * @return whether the service has been asked within the last second, so that it may still do so
+   * @return whether the request was made or postponed within the last second, so that the slot may
+   *     soon be free
    */
   boolean suspendIfSilent(Duration time) {
     boolean silent =
@@ -631,18 +652,39 @@ final class Attempt {
             && !ticket.isWaiting()
             && collected.isEmpty()
             && loop.now() - lastMessage >= time.toNanos();
-    if (!silent || !state.sends()) {
-      return state.hasStarted() && !state.sends() && loop.now() - askedAt < SUSPENDS_WITHIN_NANOS;
+    if (suspensionPostponed || !state.sends()) {
+      return state.hasStarted() && loop.now() - askedAt < SUSPENDS_WITHIN_NANOS;
     }
-    // The service may be busy with a closure, so it gets as much time as without this request.
-    askToSuspend(options.inactivity().plus(options.abort()));
+    if (!silent) {
+      return false;
+    }
+    suspensionPostponed = runsClosure();
+    if (suspensionPostponed) {
+      askedAt = loop.now();
+    } else {
+      // The handler may be computing, so it gets as much time as without this request.
+      askToSuspend(options.inactivity().plus(options.abort()));
+    }
     return true;
   }
 
   /** Restarts the inactivity timer, because a message has passed in one direction. */
   private void active() {
     lastMessage = loop.now();
-    waitFor(options.inactivity(), () -> askToSuspend(options.abort()));
+    waitFor(options.inactivity(), this::inactive);
+  }
+
+  /** Asks the service to suspend, and cuts the stream after the abort timeout (JN-9). */
+  private void inactive() {
+    if (!runsClosure()) {
+      askToSuspend(options.abort());
+      return;
+    }
+    // An SDK starts a closure only when the handler awaits it, so an open closure may never end.
+    // Such a handler suspends just before the abort, or a long sleep would use up its retries.
+    Duration notice =
+        Duration.ofNanos(Math.min(SUSPENDS_WITHIN_NANOS, options.abort().toNanos() / 4));
+    waitFor(options.abort().minus(notice), () -> askToSuspend(notice));
   }
 
   /**
@@ -712,7 +754,7 @@ final class Attempt {
   private void askToSuspend(Duration timeout) {
     askedAt = loop.now();
     endRequest();
-    waitFor(timeout, () -> fail("no message for " + timeout.toSeconds() + " s"));
+    waitFor(timeout, () -> fail("no message for " + options.abort().toSeconds() + " s"));
   }
 
   private void waitFor(Duration time, Runnable then) {

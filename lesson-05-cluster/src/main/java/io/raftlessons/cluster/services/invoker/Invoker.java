@@ -13,6 +13,7 @@ import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.cluster.services.wire.ServiceReply;
 import io.raftlessons.runtime.EventLoop;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -429,10 +430,9 @@ public final class Invoker {
     slots.forEach(
         (deployment, ofDeployment) -> {
           int needed = Math.max(ofDeployment.missing(), withoutFiles);
-          for (Attempt attempt : needed == 0 ? List.<Attempt>of() : current.values()) {
-            if (needed > 0
-                && attempt.deployment().equals(deployment)
-                && attempt.suspendIfSilent(SILENCE_IF_FULL)) {
+          for (Attempt attempt :
+              needed == 0 ? List.<Attempt>of() : inOrderOfSuspension(deployment)) {
+            if (needed > 0 && attempt.suspendIfSilent(SILENCE_IF_FULL)) {
               needed--;
             }
           }
@@ -440,6 +440,14 @@ public final class Invoker {
             makeRoomLater();
           }
         });
+  }
+
+  /** Returns the started attempts of a deployment. Those that can suspend at once come first. */
+  private List<Attempt> inOrderOfSuspension(String deployment) {
+    return started()
+        .filter(attempt -> attempt.deployment().equals(deployment))
+        .sorted(Comparator.comparing(Attempt::runsClosure))
+        .toList();
   }
 
   private void onAttemptEnded(Attempt attempt) {

@@ -27,7 +27,12 @@ final class Deployments {
                     .setMaxInterval(200));
   }
 
-  /** Uses the usual timeouts, with which the leader cuts no stream during a long closure. */
+  /** Uses the usual abort timeout, with which the leader cuts no stream during a long closure. */
+  void useDefaultAbortTimeout() {
+    times.clearAbortTimeout();
+  }
+
+  /** Uses the usual timeouts, with which no handler suspends for inactivity. */
   void useDefaultTimeouts() {
     times.clearInactivityTimeout().clearAbortTimeout();
   }

@@ -70,7 +70,10 @@ record Program(String label, long seed, Target target, String awakeable) {
     /** Runs a closure that fails several times, and then for good. */
     FAILING_CLOSURE,
     SLEEP,
-    /** Waits for a closure or a timer, whichever is first. */
+    /**
+     * Waits for a closure or a timer, whichever is first. A slower closure goes on running while
+     * the handler takes its next steps, or while the handler sleeps and then awaits that closure.
+     */
     RACE,
     CALL,
     SEND,

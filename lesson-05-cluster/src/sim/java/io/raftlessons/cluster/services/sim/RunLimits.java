@@ -16,6 +16,15 @@ record RunLimits(AttemptOptions attempts, SendWindows.Sizes windows, Limits serv
   /** Lengthens a header or a key, so that a few calls fill the room. Many calls would be slow. */
   static final String PADDING = "x".repeat(3_000);
 
+  /** Draws limits with enough memory, under which calls wait for slots or file descriptors. */
+  static RunLimits crowded(SimRandom random, int partitions) {
+    AttemptOptions attempts =
+        random.chance(0.5)
+            ? AttemptOptions.DEFAULTS.withMaxAttempts(2 * partitions)
+            : AttemptOptions.DEFAULTS.withMaxStreams(3);
+    return new RunLimits(attempts, DEFAULTS.windows(), DEFAULTS.services());
+  }
+
   /** Draws tiny limits. Each run leaves some limits wide, or the tightest would hide the others. */
   static RunLimits tiny(
       SimRandom random,
@@ -74,7 +83,7 @@ record RunLimits(AttemptOptions attempts, SendWindows.Sizes windows, Limits serv
   }
 
   boolean isTiny() {
-    return !equals(DEFAULTS);
+    return attempts.partBytes() < DEFAULTS.attempts().partBytes();
   }
 
   /** Returns whether calls compete for the memory of attempts, but not for slots or journals. */

@@ -91,10 +91,7 @@ final class ScriptedHandler {
       case CLOSURE -> text(context.await(context.run(step.name(), 0)));
       case FAILING_CLOSURE -> text(context.await(context.run(step.name(), (int) step.number())));
       case SLEEP -> text(context.await(context.sleep(clockMillis.getAsLong() + step.number())));
-      case RACE -> {
-        int timer = context.sleep(clockMillis.getAsLong() + step.number() / 10);
-        yield text(context.await(context.run(step.name(), 0), timer));
-      }
+      case RACE -> race(step, context);
       case CALL -> resultOf(step.call(), context.await(context.call(step.call())));
       case SEND -> {
         boolean later = step.number() % 2 == 0;
@@ -109,6 +106,17 @@ final class ScriptedHandler {
       }
       case FAILURE -> throw new IllegalStateException("a failure ends the handler");
     };
+  }
+
+  private String race(Step step, HandlerContext context) throws Cancelled {
+    int closure = context.run(step.name(), 0);
+    int timer = context.sleep(clockMillis.getAsLong() + step.number() / 10);
+    Completion first = context.await(closure, timer);
+    if (first.getCompletionId() == closure || step.number() % 2 == 0) {
+      return text(first);
+    }
+    context.await(context.sleep(clockMillis.getAsLong() + 5 * step.number()));
+    return text(context.await(closure));
   }
 
   private String awaitAwakeable(Step step, int signal, HandlerContext context) throws Cancelled {

@@ -65,7 +65,7 @@ final class ServiceSession implements HandlerContext.Attempt {
   private final FrameDecoder decoder = new FrameDecoder();
   private final KnownJournal journal = new KnownJournal();
   private final Set<Integer> closures = new TreeSet<>();
-  private int runningClosures;
+  private final Set<Integer> runningClosures = new TreeSet<>();
   private @Nullable Start start;
 
   /** How many journal entries of the replay are missing. */
@@ -135,6 +135,9 @@ final class ServiceSession implements HandlerContext.Attempt {
       output(context, OutputCommand.newBuilder().setFailure(failure).build());
     } catch (Blocked waits) {
       blocked = waits;
+      if (!runningClosures.isEmpty() && !awaitsClosure(waits)) {
+        process.count("handler waits beside a running closure");
+      }
       suspendIfBlocked();
     }
     flush();
@@ -203,9 +206,19 @@ final class ServiceSession implements HandlerContext.Attempt {
     write(new Frame(command.type(), acknowledged ? REQUESTS_ACK : 0, command.content()));
   }
 
-  /** Like an SDK, suspends only if no result can arrive and no closure is running. */
+  /**
+   * Returns whether a running closure keeps the handler from suspending. Like an SDK, this service
+   * abandons a closure that the handler does not await. A cancelled handler finishes all closures,
+   * because it can leave one behind before the server has learned of that closure.
+   */
+  private boolean awaitsClosure(Blocked waits) {
+    boolean isCancelled = journal.cancellation(0) < Integer.MAX_VALUE;
+    return runningClosures.stream().anyMatch(id -> isCancelled || waits.completions.contains(id));
+  }
+
+  /** Suspends a handler that waits for a result which cannot arrive in this attempt. */
   private void suspendIfBlocked() {
-    if (blocked == null || finished || !requestEnded || runningClosures > 0) {
+    if (blocked == null || finished || !requestEnded || awaitsClosure(blocked)) {
       return;
     }
     finish(
@@ -223,13 +236,13 @@ final class ServiceSession implements HandlerContext.Attempt {
     if (!closures.add(completion)) {
       return;
     }
-    runningClosures++;
+    runningClosures.add(completion);
     long nanos = process.closureBegins(Objects.requireNonNull(start).getDebugId(), completion);
     process.later(nanos, () -> closureEnded(completion, failures));
   }
 
   private void closureEnded(int completion, int failures) {
-    runningClosures--;
+    runningClosures.remove(completion);
     if (finished || start == null) {
       return;
     }

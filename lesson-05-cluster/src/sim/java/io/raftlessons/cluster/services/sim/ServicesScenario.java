@@ -57,9 +57,10 @@ import java.util.stream.Stream;
  * that they get with what they do. When all faults have ended, each call must have ended, each step
  * must have taken effect exactly once, and all servers must have the same state.
  *
- * <p>One seed in eight has {@link PlannedChanges} instead of faults. Then no closure may run twice.
- * Two other seeds in eight have tiny {@link RunLimits}. A quarter of those begin with the rules of
- * version 0.16, whose limits rise during the calls.
+ * <p>One seed in eight has {@link PlannedChanges} instead of faults. Then no closure may run twice,
+ * although half of these runs lack slots or file descriptors, and a quarter have a short inactivity
+ * timeout. Two other seeds in eight have tiny {@link RunLimits}. A quarter of those begin with the
+ * rules of version 0.16, whose limits rise during the calls.
  */
 public final class ServicesScenario implements Scenario {
   private static final long MILLI = 1_000_000;
@@ -130,15 +131,19 @@ public final class ServicesScenario implements Scenario {
       oldRulesUntil = isUpgraded ? random.between(500, 1_500) * MILLI : 0;
       Limits.Earlier earlier =
           raisesLimits ? RunLimits.tinyEarlier(random) : Limits.Earlier.RELEASED;
-      limits =
-          isTiny
-              ? RunLimits.tiny(
-                  random,
-                  partitions,
-                  isUpgraded && !raisesLimits,
-                  Math.floorMod(seed, 8) == 2,
-                  earlier)
-              : RunLimits.DEFAULTS;
+      if (isTiny) {
+        limits =
+            RunLimits.tiny(
+                random,
+                partitions,
+                isUpgraded && !raisesLimits,
+                Math.floorMod(seed, 8) == 2,
+                earlier);
+      } else if (Math.floorMod(seed, 16) == 15) {
+        limits = RunLimits.crowded(random, partitions);
+      } else {
+        limits = RunLimits.DEFAULTS;
+      }
       AcceptanceCheck acceptance = new AcceptanceCheck();
       List<Check> all = new ArrayList<>();
       world = new SimWorld(seed, ids, this::start, all);
@@ -259,7 +264,11 @@ public final class ServicesScenario implements Scenario {
       boolean isPlanned = Math.floorMod(world.seed(), 8) == 7;
       if (isPlanned) {
         services.runWithoutFaults();
-        deployments.useDefaultTimeouts();
+        if (Math.floorMod(world.seed(), 32) == 7) {
+          deployments.useDefaultAbortTimeout();
+        } else {
+          deployments.useDefaultTimeouts();
+        }
         late.stop();
       } else if (random.chance(0.3)) {
         upgrade();

@@ -143,7 +143,7 @@ class AttemptTest {
   void j9EachMessageOfTheServiceProlongsTheTime() {
     ScriptedStream stream = test.callAndAccept();
     test.pass(Duration.ofSeconds(50));
-    stream.says(run(1));
+    stream.says(sleep(1, test.millis() + 3_600_000));
     test.pass(Duration.ofSeconds(50));
     assertThat(stream.requestEnded).isFalse();
     test.pass(Duration.ofSeconds(11));

@@ -75,7 +75,7 @@ class StreamSharesTest {
   @Test
   void silentAttemptSuspendsForACallOfAnotherPartition() {
     for (int i = 0; i < 20; i++) {
-      test.callAndAccept().says(ServiceMessages.run(1).toBytes());
+      test.callAndAccept().says(ServiceMessages.sleep(1, test.millis() + 3_600_000));
     }
     test.pass(Duration.ofSeconds(1));
     assertThat(test.service.streams).noneMatch(stream -> stream.requestEnded);

@@ -30,7 +30,7 @@ public class ServicesSimulationTest extends SimulationSuite {
 
   @Test
   void retryRunsAfterAnInputOfEarlierRulesHasTimedOut() {
-    runPinnedSeed(17_002_454, "client got status 503");
+    runPinnedSeed(17_002_518, "client got status 503");
   }
 
   @Test
@@ -40,7 +40,7 @@ public class ServicesSimulationTest extends SimulationSuite {
 
   @Test
   void calleeEndsAlthoughItsCallerHasSuspendedAfterARefusal() {
-    runPinnedSeed(17_005_466, "full: handler waits for room");
+    runPinnedSeed(17_005_482, "full: handler waits for room");
   }
 
   @Test
@@ -106,6 +106,7 @@ public class ServicesSimulationTest extends SimulationSuite {
         "client repeats a call after a crash",
         "closure failed",
         "closure gave up",
+        "handler waits beside a running closure",
         "second proposal of a result",
         "second deployment",
         "leadership handed over",
