@@ -4,9 +4,11 @@ import static io.raftlessons.core.CoreFixture.MS;
 import static io.raftlessons.core.CoreFixture.T;
 import static io.raftlessons.core.CoreFixture.requestVote;
 import static io.raftlessons.course.Expectations.expect;
+import static io.raftlessons.course.Expectations.expectAtMost;
 import static io.raftlessons.membership.MembershipFixture.command;
 import static io.raftlessons.membership.MembershipFixture.configuration;
 import static io.raftlessons.membership.MembershipFixture.group;
+import static io.raftlessons.membership.MembershipFixture.groupWithNonvoter;
 import static io.raftlessons.membership.MembershipFixture.nonvoter;
 import static io.raftlessons.membership.MembershipFixture.voter;
 import static io.raftlessons.membership.MembershipFixture.voters;
@@ -100,6 +102,7 @@ class ChangesTest {
         "The last index of s1",
         f.log.lastIndex(),
         3);
+    checkTwoChangesInOneTurn();
     f.hasAll("s2");
     ChangeProgress.expectAnswer(f, first);
     ChangeProgress.expectEntry(f, 4, "The first of two changes is committed.");
@@ -127,6 +130,26 @@ class ChangesTest {
         "4: s1 s2 s4(nonvoter)");
   }
 
+  /** Plays the two removals of page 3.1, which both wait for the leader's first commit. */
+  private static void checkTwoChangesInOneTurn() {
+    MembershipFixture f = group(4).start().lead();
+    f.remove("s4");
+    f.remove("s3");
+    f.replicate();
+    expectAtMost(
+        "The removals of s4 and s3 both waited for the first commit of s1, so the queue offered them in one turn.",
+        "The number of changes that s1 began",
+        f.log.lastIndex() - 2,
+        1);
+    f.persist();
+    f.hasAll("s4");
+    expectAtMost(
+        "The removal of s3 waits for that of s4, which only s1 and the removed s4 have.",
+        "The number of changes that s1 began",
+        f.log.lastIndex() - 2,
+        1);
+  }
+
   /**
    * Thesis 4.1, as corrected in 2015: an earlier leader may have appended a change that this leader
    * does not know. If the change of the earlier leader could still be committed, there would be two
@@ -152,6 +175,8 @@ class ChangesTest {
         "The configuration of s1",
         f.latest(),
         "s1 s2 s3 s4");
+    checkChangeAfterReelection(2, "s3");
+    checkChangeAfterReelection(4, "s2", "s5");
     f.hasAll("s3");
     ChangeProgress.expectEntry(f, 3, "s1 has committed an entry of its term, and a change waits.");
     expect(
@@ -166,6 +191,27 @@ class ChangesTest {
         "The answer to the change",
         f.answer(remove),
         "3: s1 s2 s3");
+  }
+
+  /** Checks that neither a commit of an earlier term nor a nonvoter lets a change begin. */
+  private static void checkChangeAfterReelection(int voters, String... followersWithNoOp) {
+    MembershipFixture f = groupWithNonvoter(voters).start().leadSettled();
+    f.deposed();
+    f.lead();
+    long noOp = f.log.lastIndex();
+    f.remove("s2");
+    f.persist();
+    for (String follower : followersWithNoOp) {
+      f.has(follower, noOp);
+    }
+    expect(
+        "s1 has committed entries in an earlier term, leads again, and was asked to remove s2.\n"
+            + "Only half of the "
+            + voters
+            + " voters and a nonvoter have its new no-op.",
+        "The number of changes that s1 began",
+        f.log.lastIndex() - noOp,
+        0);
   }
 
   /**
@@ -295,11 +341,27 @@ class ChangesTest {
                 + "The members are %s, but should be [s1, s2, s3].",
             f.history.members())
         .containsExactly("s1", "s2", "s3");
+    checkTruncationOfOneOfTwoConfigurations();
     HarmlessFailure.throwIf(
         !f.announced.equals(List.of("2/0", "1/0")),
         "s1 got a configuration at index 2, and a new leader overwrote it.\n"
             + "Its notices (latest/committed index) are %s, but should be [2/0, 1/0]."
                 .formatted(f.announced));
+  }
+
+  /** Overwrites the removal of s5, as on page 3.1, but not the change before that removal. */
+  private static void checkTruncationOfOneOfTwoConfigurations() {
+    MembershipFixture f = groupWithNonvoter(4).start();
+    f.append(
+        2, 1, 1, 0, command(2, 2), configuration(3, 2, voters(5)), configuration(4, 2, voters(4)));
+    String got = "s1 got one message in which entry 3 gives s5 a vote, and entry 4 removes s5.";
+    expect(got, "The configuration of s1", f.latest(), "s1 s2 s3 s4");
+    f.append(3, 3, 2, 0, command(4, 3));
+    expect(
+        got + "\nA new leader overwrote only entry 4, so entry 3 counts again.",
+        "The configuration of s1",
+        f.latest(),
+        "s1 s2 s3 s4 s5");
   }
 
   /**

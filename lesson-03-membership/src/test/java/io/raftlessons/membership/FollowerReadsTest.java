@@ -55,6 +55,17 @@ class FollowerReadsTest {
         .build();
   }
 
+  /** Returns the answers of the last step to a follower, in words. */
+  private static List<String> answersTo(ReadFixture f, String follower) {
+    return f.toldTo(follower).stream().map(FollowerReadsTest::inWords).toList();
+  }
+
+  private static String inWords(ReadIndexReply reply) {
+    return reply.getReady()
+        ? "index " + reply.getReadIndex() + " for request " + reply.getRequestId()
+        : "refusal of request " + reply.getRequestId();
+  }
+
   @Test
   void followerReadsAtIndexFromLeader() {
     ReadFixture f = follower();
@@ -320,13 +331,13 @@ class FollowerReadsTest {
     expect(
         "Three of five voters have confirmed the round for s2 and s4.",
         "The list of answers to s2",
-        f.toldTo("s2"),
-        List.of(reply(9, true, 2)));
+        answersTo(f, "s2"),
+        List.of("index 2 for request 9"));
     expect(
         "Three of five voters have confirmed the round for s2 and s4.",
         "The list of answers to s4",
-        f.toldTo("s4"),
-        List.of(reply(9, true, 2)));
+        answersTo(f, "s4"),
+        List.of("index 2 for request 9"));
     expect(
         "Three of five voters have confirmed the round for s2 and s4.",
         "The list of results for the leader's own callers",
@@ -345,8 +356,11 @@ class FollowerReadsTest {
     expect(
         "s2 asked s1 for a read index, and no quorum has confirmed the read.",
         "The list of answers to s2",
-        f.toldTo("s2"),
+        answersTo(f, "s2"),
         List.of());
+    HarmlessFailure.throwIf(
+        f.sent(BodyCase.APPEND_ENTRIES).isEmpty(),
+        "s2 asked s1 for a read index. s1 started no round, but should.");
     long round = f.sent(BodyCase.APPEND_ENTRIES).get(0).getAppendEntries().getReadRound();
     f.ask("s2", 9);
     assertThat(f.sent(BodyCase.APPEND_ENTRIES))
@@ -358,14 +372,43 @@ class FollowerReadsTest {
     expect(
         "s2 sent request 9 twice, and a quorum has confirmed the read.",
         "The list of answers to s2",
-        f.toldTo("s2"),
-        List.of(reply(9, true, 2)));
+        answersTo(f, "s2"),
+        List.of("index 2 for request 9"));
+    assertThat(f.sent(BodyCase.APPEND_ENTRIES))
+        .withFailMessage(
+            "s2 sent request 9 twice, and has got its answer.\n"
+                + "s1 started a second read for the repetition, but should not.")
+        .isEmpty();
     f.ask("s2", 9);
     assertThat(f.sent(BodyCase.APPEND_ENTRIES))
         .withFailMessage(
             "s2 repeated an answered request, so the answer may have been lost.\n"
                 + "s1 sent no AppendEntries, but should start a new round.")
         .isNotEmpty();
+    checkTwoRequestsOfOneFollower(2);
+    checkTwoRequestsOfOneFollower(4);
+  }
+
+  /** Checks that a request with another id is no repetition, and gets a round of its own. */
+  private static void checkTwoRequestsOfOneFollower(int voters) {
+    ReadFixture f = ReadFixture.withNonvoter(voters, ReadOptions.DEFAULTS).leadSettled();
+    String nonvoter = "s" + (voters + 1);
+    f.ask("s2", 1);
+    f.ask("s2", 2);
+    for (int request = 1; request <= 2; request++) {
+      long round = f.replication.newestReadRound();
+      f.answer(nonvoter, round);
+      for (int voter = 2; voter <= voters / 2 + 1; voter++) {
+        f.answer("s" + voter, round);
+      }
+      expect(
+          "s2 sent the requests 1 and 2. A quorum has just confirmed s1 after request "
+              + request
+              + ".",
+          "The list of answers to s2",
+          answersTo(f, "s2"),
+          List.of("index 2 for request " + request));
+    }
   }
 
   /** The request waits for the leader's first commit instead of failing. */
@@ -395,15 +438,15 @@ class FollowerReadsTest {
         "s1 stepped down while request 9 of s2 waited.\n"
             + "It must refuse with an answer that is not ready.",
         "The list of answers to s2",
-        f.toldTo("s2"),
-        List.of(reply(9, false, 0)));
+        answersTo(f, "s2"),
+        List.of("refusal of request 9"));
     f.ask("s3", 4);
     expect(
         "s3 asked the follower s1 for a read index.\n"
             + "s1 must refuse with an answer that is not ready.",
         "The list of answers to s3",
-        f.toldTo("s3"),
-        List.of(reply(4, false, 0)));
+        answersTo(f, "s3"),
+        List.of("refusal of request 4"));
   }
 
   @Points(1)
@@ -418,16 +461,16 @@ class FollowerReadsTest {
         "s9 is not a member, and asked s1 for a read index.\n"
             + "s1 must refuse with an answer that is not ready.",
         "The list of answers to s9",
-        f.toldTo("s9"),
-        List.of(reply(1, false, 0)));
+        answersTo(f, "s9"),
+        List.of("refusal of request 1"));
     f.step(s -> f.membership.change(s, 1, new Change.RemoveServer("s3"), 0, Long.MAX_VALUE));
     f.ask("s3", 2);
     expect(
         "The removed s3 asked s1 for a read index.\n"
             + "s1 must refuse with an answer that is not ready.",
         "The list of answers to s3",
-        f.toldTo("s3"),
-        List.of(reply(2, false, 0)));
+        answersTo(f, "s3"),
+        List.of("refusal of request 2"));
     Configuration withNonvoter =
         Configurations.ofVoters(List.of("s1", "s2", "s3")).toBuilder()
             .addServers(Configurations.nonvoter("s4", "s4"))
@@ -438,7 +481,7 @@ class FollowerReadsTest {
         "The nonvoter s4 asked s1 for a read index.\n"
             + "s4 is a member, so its request must wait for a quorum.",
         "The list of answers to s4",
-        other.toldTo("s4"),
+        answersTo(other, "s4"),
         List.of());
   }
 

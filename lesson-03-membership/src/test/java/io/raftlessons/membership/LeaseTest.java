@@ -87,6 +87,20 @@ class LeaseTest {
             "The lease has ended, counted from the sending of the heartbeat.\n"
                 + "s1 served a read by lease, but should not.")
         .isFalse();
+    checkAnswersOfWhichOneHasExpired();
+  }
+
+  /** Delays an answer as on page 3.7, so that it arrives after newer heartbeats have left. */
+  private static void checkAnswersOfWhichOneHasExpired() {
+    ReadFixture f = ReadFixture.of(4, ReadOptions.withLeases(0)).leadSettled();
+    long first = f.heartbeat();
+    f.heartbeat();
+    f.answer("s3", f.heartbeat());
+    f.answer("s2", first);
+    f.now += 50 * MS;
+    assertNoLease(
+        f,
+        "s1 leads four voters. s3 has answered a recent heartbeat, and s2 one that left an election timeout ago.");
   }
 
   /** The clock of the follower may run faster than the leader's. */
@@ -176,8 +190,41 @@ class LeaseTest {
             "Only two nonvoters have answered the heartbeat.\n"
                 + "s1 served a read by lease, but should wait for a quorum of voters.")
         .isFalse();
+    for (int voters : new int[] {2, 4, 5}) {
+      assertNoLease(
+          answeredBy(voters / 2, voters),
+          "s1 leads "
+              + voters
+              + " voters. A nonvoter has answered its heartbeat, but a quorum needs one more voter.");
+    }
+    checkLeaderWithoutVote();
     f.answer("s2", round);
     assertServedByLease(f);
+    for (int voters : new int[] {2, 4, 5}) {
+      assertServedByLease(answeredBy(voters / 2 + 1, voters));
+    }
+  }
+
+  /** Returns a leader that can rely on a nonvoter, and on some voters including itself. */
+  private static ReadFixture answeredBy(int boundVoters, int voters) {
+    ReadFixture f = ReadFixture.withNonvoter(voters, LEASES).leadSettled();
+    long round = f.heartbeat();
+    f.answer("s" + (voters + 1), round);
+    for (int voter = 2; voter <= boundVoters; voter++) {
+      f.answer("s" + voter, round);
+    }
+    return f;
+  }
+
+  private static void checkLeaderWithoutVote() {
+    ReadFixture f = ReadFixture.of(3, LEASES).leadSettled();
+    f.answer("s2", f.heartbeat());
+    f.step(s -> f.membership.change(s, 1, new Change.RemoveServer("s1"), 0, Long.MAX_VALUE));
+    // The tests of exercises 3.1 and 3.2 report a removal that does not begin.
+    if (!f.history.votes("s1")) {
+      assertNoLease(
+          f, "s1 is removing itself. Of the voters s2 and s3, only s2 has answered its heartbeat.");
+    }
   }
 
   /**
@@ -393,5 +440,11 @@ class LeaseTest {
     HarmlessFailure.throwIf(
         !servedByLease(f),
         "A quorum has answered a heartbeat, and the lease has not expired. The leader must serve the read from its lease.");
+  }
+
+  private static void assertNoLease(ReadFixture f, String situation) {
+    assertThat(servedByLease(f))
+        .withFailMessage(situation + "\ns1 served a read by lease, but should not.")
+        .isFalse();
   }
 }

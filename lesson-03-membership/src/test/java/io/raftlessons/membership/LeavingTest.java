@@ -6,6 +6,7 @@ import static io.raftlessons.core.CoreFixture.requestVote;
 import static io.raftlessons.course.Expectations.expect;
 import static io.raftlessons.membership.MembershipFixture.configuration;
 import static io.raftlessons.membership.MembershipFixture.group;
+import static io.raftlessons.membership.MembershipFixture.groupWithNonvoter;
 import static io.raftlessons.membership.MembershipFixture.nonvoter;
 import static io.raftlessons.membership.MembershipFixture.voter;
 import static io.raftlessons.membership.MembershipFixture.voters;
@@ -21,6 +22,8 @@ import io.raftlessons.course.Rule;
 import io.raftlessons.wire.Envelope;
 import io.raftlessons.wire.Envelope.BodyCase;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -169,6 +172,23 @@ class LeavingTest {
         .withFailMessage(
             "s1 sent TimeoutNow, but has no record of that. It should send the message with sendTimeoutNow.")
         .isTrue();
+    checkRemovalFromTwoVoters();
+  }
+
+  private static void checkRemovalFromTwoVoters() {
+    MembershipFixture f = groupWithNonvoter(2).start().leadSettled();
+    f.remove("s1");
+    f.persist();
+    f.hasAll("s3");
+    expect(
+        "The nonvoter s3 has the removal of s1, but the last voter s2 lacks it.",
+        "The role of s1",
+        f.core.role(),
+        Role.LEADER);
+    f.hasAll("s2");
+    String got = "The nonvoter s3 and the last voter s2 have the removal of s1.";
+    expect(got, "The role of s1", f.core.role(), Role.FOLLOWER);
+    expect(got, "The list of servers that got TimeoutNow", f.toldToCampaign(), List.of("s2"));
   }
 
   /** If two servers started an election at the same time, they could split the votes. */
@@ -199,6 +219,32 @@ class LeavingTest {
         "The answer to the transfer",
         f.answer(transfer),
         "done");
+    expect(
+        "s1 of four voters removes itself during a transfer to s4, which is the first to have the whole log.",
+        "The list of servers that got TimeoutNow",
+        successorsAfterAnswersOf("s4", "s2", "s3"),
+        List.of("s4"));
+    // A leader may keep a target that lags, or prefer a voter that has the whole log.
+    Set<String> successors = successorsAfterAnswersOf("s2", "s3", "s4");
+    String got =
+        "s2 and s3 committed the removal of s1 during a transfer to s4, which lacked that entry.";
+    HarmlessFailure.throwIf(
+        successors.isEmpty(),
+        got + "\ns1 sent no TimeoutNow, so the group waits for a timeout. It should send one.");
+    expect(got, "The number of servers that got TimeoutNow", successors.size(), 1);
+  }
+
+  /** Returns all receivers of TimeoutNow while s1 removes itself during a transfer to s4. */
+  private static Set<String> successorsAfterAnswersOf(String... followers) {
+    MembershipFixture f = group(4).start().leadSettled();
+    f.remove("s1");
+    f.transferTo("s4");
+    Set<String> successors = new TreeSet<>(f.toldToCampaign());
+    for (String follower : followers) {
+      f.hasAll(follower);
+      successors.addAll(f.toldToCampaign());
+    }
+    return successors;
   }
 
   @Points(1)

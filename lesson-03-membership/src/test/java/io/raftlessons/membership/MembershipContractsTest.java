@@ -63,9 +63,14 @@ class MembershipContractsTest {
     String got = "s1 got one AppendEntries with configurations in the entries 2 and 3.";
     expect(got, "The configuration of s1", f.latest(), "s1 s2 s3 s4 s5");
     int notices = f.effects.of(ConfigurationChanged.class).size();
+    f.append(3, 3, 2, 0, command(4, 3));
+    expect(
+        got + " A new leader overwrote only entry 4.",
+        "The configuration of s1",
+        f.latest(),
+        "s1 s2 s3 s4 s5");
     HarmlessFailure.throwIf(
         notices != 1, got + " It sent " + notices + " notices, but should send one.");
-    f.append(3, 3, 2, 0, command(4, 3));
     HarmlessFailure.throwIf(
         !f.effects.of(ConfigurationChanged.class).isEmpty(),
         "A new leader replaced a command in the log of s1 by another command. s1 sent a notice about its configuration, but should send none.");
@@ -102,6 +107,11 @@ class MembershipContractsTest {
     HarmlessFailure.throwIf(
         !f.history.votes("s4"),
         "The first round of s4 took an election timeout, and s4 has the whole log. s1 lets s4 wait, but should judge that s4 has caught up.");
+    MembershipFixture complete = MembershipFixture.groupWithNonvoter(2).start().leadSettled();
+    complete.addVoter("s3");
+    HarmlessFailure.throwIf(
+        !complete.history.votes("s3"),
+        "The nonvoter s3 had the whole log before its first round. s1 lets s3 wait, but should judge that s3 has caught up.");
   }
 
   @Points(1)

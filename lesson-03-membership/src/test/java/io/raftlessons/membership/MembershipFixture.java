@@ -140,6 +140,12 @@ final class MembershipFixture {
     return new Setup(List.of(configuration(1, 1, voters(servers))));
   }
 
+  /** Returns the settings for a group with this many voters, and a nonvoter as its last server. */
+  static Setup groupWithNonvoter(int voters) {
+    Configuration all = voters(voters).toBuilder().addServers(nonvoter("s" + (voters + 1))).build();
+    return new Setup(List.of(configuration(1, 1, all)));
+  }
+
   /** Returns the same settings as {@link #group}, but the disks are not recorded yet. */
   static Setup groupOfUnknownDisks(int servers) {
     return new Setup(List.of(configuration(1, 1, Configurations.ofVoters(servers(servers)))));

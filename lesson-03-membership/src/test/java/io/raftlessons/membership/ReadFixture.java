@@ -79,6 +79,16 @@ final class ReadFixture {
     return of(Configurations.ofVoters(CoreFixture.servers(voters)), options, 1);
   }
 
+  /** Returns a server of a group with this many voters, and a nonvoter as its last server. */
+  static ReadFixture withNonvoter(int voters, ReadOptions options) {
+    String nonvoter = "s" + (voters + 1);
+    Configuration all =
+        Configurations.ofVoters(CoreFixture.servers(voters)).toBuilder()
+            .addServers(Configurations.nonvoter(nonvoter, nonvoter))
+            .build();
+    return of(all, options, 1);
+  }
+
   private ReadFixture(Configuration configuration, ReadOptions options, long life) {
     RaftConfig config = RaftConfig.defaults("s1");
     HardState stored = HardState.newBuilder().setCurrentTerm(1).setLife(life).build();

@@ -3,6 +3,7 @@ package io.raftlessons.membership;
 import static io.raftlessons.core.CoreFixture.MS;
 import static io.raftlessons.core.CoreFixture.T;
 import static io.raftlessons.course.Expectations.expect;
+import static io.raftlessons.course.Expectations.expectAtMost;
 import static io.raftlessons.membership.MembershipFixture.configuration;
 import static io.raftlessons.membership.MembershipFixture.group;
 import static io.raftlessons.membership.MembershipFixture.nonvoter;
@@ -12,9 +13,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlessons.core.Role;
 import io.raftlessons.course.Bugs;
 import io.raftlessons.course.Exercise;
+import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
 import io.raftlessons.replication.ReplicationConfig;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -96,6 +99,14 @@ class StagingTest {
         "The answer to the change",
         f.answer(add),
         "4: s1 s2 s3 s4");
+    f.propose("a");
+    f.persist();
+    f.hasAll("s2");
+    expect(
+        "s4 is the fourth voter, and only s1 and s2 have entry 5.",
+        "The commitIndex of s1",
+        f.replication.commitIndex(),
+        4);
   }
 
   /**
@@ -190,6 +201,38 @@ class StagingTest {
                 + "The answer is \"%s\", but should name the voters s1 s2 s4.",
             f.answer(add))
         .endsWith(": s1 s2 s4");
+    checkSeveralWaitingPromotions();
+  }
+
+  /** Lets three servers catch up during another change. The first of them then falls silent. */
+  private static void checkSeveralWaitingPromotions() {
+    MembershipFixture two = group(2).start().leadSettled();
+    List<String> newcomers = List.of("s3", "s4", "s5");
+    addWithoutEntries(two, newcomers);
+    two.addNonvoter("s6");
+    newcomers.forEach(two::hasAll);
+    two.pass(T - 1);
+    two.hasAll("s4");
+    two.hasAll("s5");
+    two.pass(1);
+    long before = two.log.lastIndex();
+    two.persist();
+    two.hasAll("s2");
+    String got =
+        "s3, s4 and s5 caught up during another change, and s3 fell silent. Then that change was committed.";
+    expectAtMost(
+        got, "The number of votes that s1 gave in one turn", two.log.lastIndex() - before, 1);
+    expect(got, "history.votes(\"s3\")", two.history.votes("s3"), false);
+    ChangeProgress.expectEntry(two, before + 1, got);
+  }
+
+  /** Adds servers that have yet to catch up. s1 and s2 commit each addition. */
+  private static void addWithoutEntries(MembershipFixture leader, List<String> newcomers) {
+    for (String newcomer : newcomers) {
+      leader.addVoter(newcomer);
+      leader.persist();
+      leader.hasAll("s2");
+    }
   }
 
   /** If the leader promoted a silent server, the group would have a voter that is down. */
@@ -262,6 +305,7 @@ class StagingTest {
   void promotionWaitsForRoomInLog() {
     ReplicationConfig tight =
         new ReplicationConfig(1 << 20, 100, 1 << 20, 200, 150, 1 << 20, 1 << 20);
+    checkTwoPromotionsThatWaitForRoom(tight);
     MembershipFixture full = group(3).bounds(tight).start().leadSettled();
     long add = full.addVoter("s4");
     ChangeProgress.expectEntry(full, 3, "s1 got a change, and no other change is open.");
@@ -288,6 +332,22 @@ class StagingTest {
         "The answer to the change",
         full.answer(add),
         "5: s1 s2 s3 s4");
+  }
+
+  private static void checkTwoPromotionsThatWaitForRoom(ReplicationConfig tight) {
+    MembershipFixture full = group(2).bounds(tight).start().leadSettled();
+    addWithoutEntries(full, List.of("s3", "s4"));
+    full.propose("x".repeat(150));
+    full.hasAll("s3");
+    full.hasAll("s4");
+    long before = full.log.lastIndex();
+    full.persist();
+    full.hasAll("s2");
+    expectAtMost(
+        "s3 and s4 have both caught up, and the log has room again.",
+        "The number of votes that s1 gave in one turn",
+        full.log.lastIndex() - before,
+        1);
   }
 
   @Test
@@ -403,6 +463,38 @@ class StagingTest {
         .withFailMessage(
             "The leader's clock starts at 0, and s4 lacks entries. The leader gave s4 a vote, but it must start the first round.")
         .isEqualTo("s1 s2 s3 s4(nonvoter)");
+    checkShrinkingRounds(0);
+    checkShrinkingRounds(1);
+  }
+
+  /**
+   * Plays the rounds of page 3.4, in which the newcomer never has the very last entry.
+   *
+   * @param surplus how many entries the newcomer acknowledges beyond the end of each round
+   */
+  private static void checkShrinkingRounds(int surplus) {
+    MembershipFixture busy = group(3).start().leadSettled();
+    addWithoutEntries(busy, List.of("s4"));
+    for (long millis : new long[] {10_000, 1_000, 100}) {
+      expect(
+          "s4 lacks entries, and has finished no round within an election timeout.",
+          "The configuration of s1",
+          busy.latest(),
+          "s1 s2 s3 s4(nonvoter)");
+      long end = busy.log.lastIndex();
+      busy.propose("a");
+      busy.propose("b");
+      busy.persist();
+      busy.hasAll("s2");
+      busy.pass(millis * MS);
+      busy.has("s4", end + surplus);
+    }
+    HarmlessFailure.throwIf(
+        !busy.history.votes("s4"),
+        "The log grows, and s4 "
+            + (surplus == 0 ? "reached" : "passed")
+            + " the ends of its rounds in 10 s, 1 s and 0.1 s.\n"
+            + "s1 lets s4 wait, but should judge that s4 has caught up.");
   }
 
   @Test

@@ -129,6 +129,34 @@ class TransferTest {
         "The list of servers that got TimeoutNow",
         f.toldToCampaign(),
         List.of("s3"));
+    checkTargetThatCatchesUpLate(2);
+    checkTargetThatCatchesUpLate(4);
+  }
+
+  private static void checkTargetThatCatchesUpLate(int voters) {
+    MembershipFixture f = MembershipFixture.groupWithNonvoter(voters).start().leadSettled();
+    f.propose("a");
+    f.persist();
+    f.transferTo("s2");
+    f.pass(110 * MS);
+    String subject = "The list of servers that got TimeoutNow";
+    for (int other = 3; other <= voters + 1; other++) {
+      f.hasAll("s" + other);
+      expect(
+          "s" + other + " has the whole log, but the target s2 lacks an entry.",
+          subject,
+          f.toldToCampaign(),
+          List.of());
+    }
+    f.hasAll("s2");
+    String got = "The target s2 needed two heartbeat intervals to get the whole log.";
+    expect(got, subject, f.toldToCampaign(), List.of("s2"));
+    f.pass(MS);
+    expect(
+        got + "\ns1 sent TimeoutNow, and its next turn came 1 ms later.",
+        subject + " again",
+        f.toldToCampaign(),
+        List.of());
   }
 
   /** Thesis 3.10: if the target does not take over, the leader must accept commands again. */
@@ -297,9 +325,9 @@ class TransferTest {
         .isEqualTo(term);
     expect(
         "s1 got a TimeoutNow that it must ignore.",
-        "The list of its actions",
-        actions(f.effects),
-        List.of());
+        "The number of its actions",
+        actions(f.effects).size(),
+        0);
   }
 
   @Test

@@ -282,14 +282,34 @@ public final class MembershipChecks implements Check {
 
   /** Checks that the server uses the newest configuration in its log (§6). */
   private void checkUsesLatestConfiguration(String id, Member member) {
-    Map.Entry<Long, Configuration> latest = member.log.lastEntry();
-    Map.Entry<Long, Configuration> done = member.log.floorEntry(member.commitIndex);
-    ConfigurationChanged true_ =
-        new ConfigurationChanged(
-            latest.getValue(), latest.getKey(), done.getValue(), done.getKey());
-    if (!member.counts.equals(true_)) {
+    ConfigurationChanged used = member.counts;
+    checkSame(id, "newest", used.latestIndex(), used.latest(), member.log.lastEntry());
+    checkSame(
+        id,
+        "committed",
+        used.committedIndex(),
+        used.committed(),
+        member.log.floorEntry(member.commitIndex));
+  }
+
+  private static void checkSame(
+      String id,
+      String kind,
+      long index,
+      Configuration used,
+      Map.Entry<Long, Configuration> inLog) {
+    if (index != inLog.getKey() || !used.equals(inLog.getValue())) {
       throw new Violation(
-          "LatestCounts", id + " uses " + member.counts + ", but its log contains " + true_);
+          "LatestCounts",
+          String.format(
+              Locale.ROOT,
+              "%s reports entry %d (voters %s) as its %s configuration, but in its log that is entry %d (voters %s)",
+              id,
+              index,
+              voters(used),
+              kind,
+              inLog.getKey(),
+              voters(inLog.getValue())));
     }
   }
 
