@@ -26,37 +26,13 @@ import io.raftlessons.wire.Envelope.BodyCase;
 import io.raftlessons.wire.SnapshotMeta;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Tests how a follower receives a snapshot (Figure 13, receiver implementation). */
 class ReceivingTest {
   private static final SnapshotMeta META = meta(9, 3);
-
-  private static SnapshotsFixture whole(SnapshotsFixture f, SnapshotMeta meta) {
-    f.install("s2", 4, meta, 0, 3);
-    writtenChunk(f);
-    f.stored();
-    f.install("s2", 4, meta, 3, 3);
-    writtenChunk(f);
-    f.stored();
-    f.install("s2", 4, meta, 6, 1);
-    writtenChunk(f);
-    f.stored();
-    return f;
-  }
-
-  private static boolean saysInstalled(SnapshotsFixture f) {
-    return f.answers().stream().anyMatch(answer -> answer.getInstalled());
-  }
-
-  /** Returns the chunk that the follower writes. A follower that only waits endangers no data. */
-  private static StoreChunk writtenChunk(SnapshotsFixture f) {
-    HarmlessFailure.throwIf(
-        f.effects.of(StoreChunk.class).isEmpty() && !saysInstalled(f),
-        "The follower received the next chunk of a snapshot that it needs. It must write the chunk.");
-    return f.only(StoreChunk.class);
-  }
 
   /** Returns the offset in the follower's answer. A silent follower endangers no data. */
   private static long answeredOffset(SnapshotsFixture f) {
@@ -67,9 +43,9 @@ class ReceivingTest {
   }
 
   private static SnapshotsFixture restored(SnapshotsFixture f, SnapshotMeta meta) {
-    whole(f, meta);
+    f.receiveWhole(meta);
     HarmlessFailure.throwIf(
-        f.effects.of(Restore.class).isEmpty() && !saysInstalled(f),
+        f.effects.of(Restore.class).isEmpty() && !f.saysInstalled(),
         "The follower has stored the last chunk of a snapshot that it needs. It must restore the snapshot.");
     f.expectSnapshot("The snapshot that it restores", f.only(Restore.class).meta(), meta);
     f.restored(meta);
@@ -143,7 +119,7 @@ class ReceivingTest {
         "The number of its writes for this next snapshot",
         f.effects.of(StoreChunk.class).size(),
         1);
-    SnapshotsFixture alone = whole(start(1, 1), META);
+    SnapshotsFixture alone = start(1, 1).receiveWhole(META);
     alone.pass(10_000 * MS); // longer than an election timeout, so this server knows no leader
     alone.restored(META);
     alone.expect("The number of its answers while it knows no leader", alone.answers().size(), 0);
@@ -174,6 +150,18 @@ class ReceivingTest {
     f.expect("Its list of members", f.history.members(), List.of("s1", "s2", "s7"));
     f.expect("The index of its newest configuration", f.history.latestIndex(), 2);
     f.expect("The index of its committed configuration", f.history.committedIndex(), 2);
+    checkRestoreThatEndsAfter(server -> server.pass(10_000 * MS), other);
+    checkRestoreThatEndsAfter(SnapshotsFixture::lead, other);
+  }
+
+  /** Checks that a server adopts a snapshot even if it has no leader to answer any more. */
+  private static void checkRestoreThatEndsAfter(
+      Consumer<SnapshotsFixture> lossOfLeader, SnapshotMeta meta) {
+    SnapshotsFixture f = start(1, 1, 3, 3, 3, 3, 3, 3).receiveWhole(meta);
+    lossOfLeader.accept(f);
+    f.restored(meta);
+    f.expect("It follows no leader any more. Its lastApplied", f.replication.lastApplied(), 9);
+    f.expect("Its list of members", f.history.members(), List.of("s1", "s2", "s7"));
   }
 
   /** Sessions and keys expire by log time, which must never go back. */
@@ -215,6 +203,10 @@ class ReceivingTest {
     f.expect("Its last index", f.log.lastIndex(), 3);
     f.expect("The term of its last entry", f.log.lastTerm(), 3);
     f.expectEffects(ResetLog.class, 1);
+    SnapshotsFixture deposed = restored(start(2, 2, 2, 2, 2), meta(5, 3));
+    deposed.expect("Its entry 5 had term 2. Its last index", deposed.log.lastIndex(), 5);
+    SnapshotsFixture matching = restored(start(2, 2, 2, 3, 3), meta(5, 3));
+    matching.expect("Its entry 5 had term 3. Its last index", matching.log.lastIndex(), 6);
   }
 
   /** Figure 13, step 5: the follower ignores a snapshot that ends before its commitIndex. */
@@ -231,7 +223,7 @@ class ReceivingTest {
     f.expect("Its commitIndex", f.replication.commitIndex(), 4);
     f.expect("Its last index", f.log.lastIndex(), 4);
     HarmlessFailure.throwIf(
-        !saysInstalled(f),
+        !f.saysInstalled(),
         "The follower has committed all entries of the snapshot. It must answer that the snapshot is installed.");
   }
 
@@ -248,9 +240,10 @@ class ReceivingTest {
         "The number of its writes for a chunk after a gap",
         f.effects.of(StoreChunk.class).size(),
         0);
-    f.expect("The offset in its answer", answeredOffset(f), 0);
+    boolean silentAfterGap = f.answers().isEmpty();
+    f.answers().forEach(answer -> f.expect("The offset in its answer", answer.getOffset(), 0));
     f.install("s2", 4, META, 0, 3);
-    StoreChunk first = writtenChunk(f);
+    StoreChunk first = f.writtenChunk();
     f.install("s2", 4, META, 0, 3);
     f.expect(
         "The number of its writes for a chunk that it is writing already",
@@ -267,6 +260,9 @@ class ReceivingTest {
         "The follower has stored 3 bytes, but its answer asks for some of them again.");
     f.expect("The offset in its answer", answeredOffset(f), 3);
     f.stored(first);
+    HarmlessFailure.throwIf(
+        silentAfterGap,
+        "The follower received a chunk after a gap. It sent nothing, but should answer with its offset.");
     // A store reports each write once, so a mistake here cannot endanger data.
     HarmlessFailure.throwIf(
         !f.answers().isEmpty(),
@@ -280,9 +276,11 @@ class ReceivingTest {
   @Bugs("S01-mixed")
   @Test
   void otherSnapshotStartsFromBeginning() {
+    SnapshotsFixture switched = afterChunkOfOlderSnapshot();
+
     SnapshotsFixture f = empty();
     f.install("s2", 4, META, 0, 3);
-    StoreChunk ofTheFirst = writtenChunk(f);
+    StoreChunk ofTheFirst = f.writtenChunk();
     SnapshotMeta newer = meta(12, 4);
     f.ask("s2", 4, newer);
     boolean silent = f.answers().isEmpty();
@@ -295,13 +293,29 @@ class ReceivingTest {
     f.ask("s2", 4, newer);
     f.expect("Its offset, after a write for an earlier snapshot,", answeredOffset(f), 0);
     f.install("s2", 4, newer, 0, 3);
-    writtenChunk(f);
+    f.writtenChunk();
     f.stored();
     f.ask("s3", 5, newer.toBuilder().setId("taken-by-s3").build());
     f.expect("Its offset for this other snapshot with the same index", answeredOffset(f), 0);
     HarmlessFailure.throwIf(
         silent,
         "The leader asked about a newer snapshot. The follower must answer with the offset 0.");
+    switched.install("s3", 5, meta(7, 3), 0, 3);
+    switched.writtenChunk();
+  }
+
+  /** Returns a follower whose new leader sends an older snapshot than its previous leader did. */
+  private static SnapshotsFixture afterChunkOfOlderSnapshot() {
+    SnapshotsFixture f = empty();
+    f.install("s2", 4, META, 0, 3);
+    f.stored(f.writtenChunk());
+    f.install("s3", 5, meta(7, 3), 3, 3);
+    f.expect(
+        "Its bytes 0 to 2 belong to another snapshot. The number of its writes",
+        f.effects.of(StoreChunk.class).size(),
+        0);
+    f.expect("The flag \"installed\" in its answer", f.saysInstalled(), false);
+    return f;
   }
 
   /** The next leader has the same snapshot, so it sends no byte again. */
@@ -340,36 +354,57 @@ class ReceivingTest {
   @Test
   void snapshotOvertakenByLogIsNotRestored() {
     SnapshotsFixture f = start(1, 1);
-    f.install("s2", 4, meta(5, 4), 0, 3);
-    writtenChunk(f);
-    f.stored();
-    f.install("s2", 4, meta(5, 4), 3, 3);
-    writtenChunk(f);
-    f.stored();
-    f.install("s2", 4, meta(5, 4), 6, 1);
-    StoreChunk last = writtenChunk(f);
+    StoreChunk last = f.receiveUpToLastWrite(meta(5, 4));
     f.append(4, 3, 1, 6, entry(4, 4), entry(5, 4), entry(6, 4));
     f.stored(last);
     f.expectEffects(Restore.class, 0);
     f.expect("Its commitIndex", f.replication.commitIndex(), 6);
+    checkOvertakenSnapshotThatIsIncomplete();
+    checkOvertakenSnapshotThatIsNotTheNewest();
     HarmlessFailure.throwIf(
         !f.snapshots.latest().equals(Optional.of(meta(5, 4))),
         "The log has overtaken a complete snapshot. The follower must keep it as its newest snapshot.");
 
     SnapshotsFixture level = start(1, 1);
-    level.install("s2", 4, meta(5, 4), 0, 3);
-    writtenChunk(level);
-    level.stored();
-    level.install("s2", 4, meta(5, 4), 3, 3);
-    writtenChunk(level);
-    level.stored();
-    level.install("s2", 4, meta(5, 4), 6, 1);
-    StoreChunk end = writtenChunk(level);
+    StoreChunk end = level.receiveUpToLastWrite(meta(5, 4));
     level.append(4, 3, 1, 5, entry(4, 4), entry(5, 4));
     level.stored(end);
     HarmlessFailure.throwIf(
         !level.effects.of(Restore.class).isEmpty(),
         "The follower has committed entry 5, and restores a snapshot that ends at entry 5. It must only keep the snapshot.");
+    SnapshotsFixture behind = start(1, 1);
+    StoreChunk needed = behind.receiveUpToLastWrite(meta(5, 4));
+    behind.append(4, 3, 1, 4, entry(4, 4));
+    behind.stored(needed);
+    HarmlessFailure.throwIf(
+        behind.effects.of(Restore.class).isEmpty(),
+        "The follower's log ends at entry 4, and it has stored a snapshot up to entry 5. It must restore the snapshot.");
+  }
+
+  private static void checkOvertakenSnapshotThatIsIncomplete() {
+    SnapshotsFixture f = start(1, 1);
+    f.install("s2", 4, meta(5, 4), 0, 3);
+    StoreChunk first = f.writtenChunk();
+    f.append(4, 3, 1, 6, entry(4, 4), entry(5, 4), entry(6, 4));
+    f.stored(first);
+    assertThat(f.snapshots.latest().isPresent())
+        .withFailMessage(
+            f.got()
+                + "\nIt keeps that snapshot as its newest one, but should not, because it has only 3 of the 7 bytes.")
+        .isFalse();
+  }
+
+  private static void checkOvertakenSnapshotThatIsNotTheNewest() {
+    SnapshotsFixture f = start(1, 1);
+    StoreChunk last = f.receiveUpToLastWrite(meta(5, 4));
+    f.append(4, 3, 1, 6, entry(4, 4), entry(5, 4), entry(6, 4));
+    f.step(s -> f.replication.applied(s, 6));
+    SnapshotMeta own = f.take();
+    f.stored(last);
+    f.expect(
+        "It took a snapshot of its own during that write. Its newest snapshot",
+        f.snapshots.latest().map(SnapshotMeta::getId).orElse(""),
+        own.getId());
   }
 
   /**
@@ -382,7 +417,7 @@ class ReceivingTest {
   @Bugs("B35-restoring")
   @Test
   void noEntryIsAppliedDuringRestore() {
-    SnapshotsFixture f = whole(start(1, 1), meta(5, 4));
+    SnapshotsFixture f = start(1, 1).receiveWhole(meta(5, 4));
     f.install("s2", 4, meta(12, 4), 0, 3);
     f.expect(
         "The number of its writes for another snapshot during a restore",
@@ -402,7 +437,7 @@ class ReceivingTest {
 
   @Test
   void noOtherSnapshotIsStoredDuringRestore() {
-    SnapshotsFixture f = whole(empty(), META);
+    SnapshotsFixture f = empty().receiveWhole(META);
     f.install("s2", 4, meta(12, 4), 0, 3);
     assertThat(f.effects.of(StoreChunk.class)).isEmpty();
     f.restored(META);

@@ -2,6 +2,7 @@ package io.raftlessons.snapshots;
 
 import static io.raftlessons.core.CoreFixture.MS;
 import static io.raftlessons.course.Expectations.expect;
+import static io.raftlessons.course.Expectations.expectAtMost;
 import static io.raftlessons.snapshots.SnapshotsFixture.CONTENT;
 import static io.raftlessons.snapshots.SnapshotsFixture.start;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -23,6 +24,7 @@ import io.raftlessons.wire.Envelope.BodyCase;
 import io.raftlessons.wire.InstallSnapshot;
 import io.raftlessons.wire.SnapshotMeta;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -106,7 +108,7 @@ class SendingTest {
   @Bugs({"B31-end", "B31-late"})
   @Test
   void matchIndexIsEndOfSentSnapshot() {
-    grow();
+    grow(f);
     f.take();
     f.replies("s2", SnapshotsFixture.meta(2, 1), CONTENT.size(), true);
     f.expect("The matchIndex of s2", f.replication.progress("s2").matchIndex(), 0);
@@ -241,6 +243,17 @@ class SendingTest {
         "That read began in an earlier term, so the number of chunks that s1 sends",
         f.installs().size(),
         0);
+    checkAnswerAndChunkOfOtherSnapshot();
+  }
+
+  private static void checkAnswerAndChunkOfOtherSnapshot() {
+    SnapshotsFixture leader = start(1, 1, 1).leadWithSnapshot();
+    SnapshotMeta earlier = SnapshotsFixture.meta(2, 1);
+    leader.replies("s2", earlier, 3, false);
+    leader.expectEffects(LoadChunk.class, 0);
+    leader.replies("s2", leader.snapshots.latest().orElseThrow(), 0, false);
+    leader.loaded(new LoadChunk("s2", earlier, 0, 3));
+    leader.expect("The number of chunks that it sends", leader.installs().size(), 0);
   }
 
   /**
@@ -253,24 +266,76 @@ class SendingTest {
   @Bugs("B31-queue")
   @Test
   void logAfterSentSnapshotIsKept() {
-    grow();
+    grow(f);
     f.take();
+    if (f.log.boundary() > meta.getIndex()) {
+      f.expect("The last entry that it has deleted", f.log.boundary(), meta.getIndex());
+    }
+    List<Compaction> cases =
+        List.of(
+            new Compaction(60, 10, 60),
+            new Compaction(85, 10, 80),
+            new Compaction(85, 2, 85),
+            new Compaction(95, 0, 90));
+    for (Compaction each : cases) {
+      expectAtMost(
+          each.situation(),
+          "The last entry that s1 has deleted",
+          lastDeleted(each),
+          each.deletable());
+    }
     HarmlessFailure.throwIf(
         f.log.boundary() < meta.getIndex(),
         "The leader keeps entries that are in the snapshot which it sends. It must delete them.");
-    f.expect("The last entry that it has deleted", f.log.boundary(), meta.getIndex());
+    for (Compaction each : cases) {
+      HarmlessFailure.throwIf(
+          lastDeleted(each) < each.deletable(),
+          each.situation() + "\ns1 keeps entry " + each.deletable() + ", but should delete it.");
+    }
+  }
+
+  /**
+   * A case of page 4.1, whose leader finishes a snapshot up to entry 90.
+   *
+   * @param neededBehind the index after which s2 needs the log; 60 while s2 receives a snapshot
+   * @param deletable the last entry that the leader may delete
+   */
+  private record Compaction(long neededBehind, long trailing, long deletable) {
+    String situation() {
+      return "s1 has applied entry 95, and finished a snapshot up to entry 90 with "
+          + trailing
+          + " trailing entries.\ns2 needs the log after entry "
+          + neededBehind
+          + ".";
+    }
+  }
+
+  private static long lastDeleted(Compaction compaction) {
+    long[] terms = new long[58]; // the configuration and the leader's no-op make 60 entries
+    Arrays.fill(terms, 1);
+    SnapshotsFixture leader = start(terms).leadWithSnapshot();
+    // s2 must need the snapshot even if the solution keeps too many entries.
+    leader.step(s -> leader.replication.compact(s, 60));
+    for (long index = 61; index <= 95; index++) {
+      grow(leader);
+      if (index == compaction.neededBehind()) {
+        leader.step(s -> leader.replication.snapshotEnded(s, "s2", compaction.neededBehind()));
+      }
+    }
+    leader.taken(SnapshotsFixture.meta(90, 2), compaction.trailing());
+    return leader.log.boundary();
   }
 
   /** The leader must not keep its log for ever because of a server that is down. */
   @Test
   void logDoesNotWaitForSilentFollower() {
     f.pass(PATIENCE);
-    grow();
+    grow(f);
     f.take();
     assertThat(f.log.boundary()).isGreaterThan(meta.getIndex());
   }
 
-  private void grow() {
+  private static void grow(SnapshotsFixture f) {
     f.step(s -> f.replication.propose(s, Entry.Type.COMMAND, SnapshotsFixture.CONTENT));
     f.replicate("s3");
     f.step(s -> f.replication.applied(s, f.log.lastIndex()));

@@ -27,21 +27,6 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the cases in the comments of {@link AbstractSnapshots} that a solution easily misses. */
 class SnapshotContractsTest {
-  /** Receives all chunks of a snapshot from s2, the leader of term 4, and stores them. */
-  private static void receiveWhole(SnapshotsFixture f, SnapshotMeta meta) {
-    for (int offset = 0; offset < CONTENT.size(); offset += 3) {
-      f.install("s2", 4, meta, offset, Math.min(3, CONTENT.size() - offset));
-      requireWrite(f);
-      f.stored();
-    }
-  }
-
-  private static void requireWrite(SnapshotsFixture f) {
-    HarmlessFailure.throwIf(
-        f.effects.of(StoreChunk.class).isEmpty(),
-        "Follower s1 got the next chunk of a snapshot that it needs. It wrote nothing, but should write the chunk.");
-  }
-
   @Points(1)
   @Exercise({"4.2", "4.1"})
   @Rule("UN-31")
@@ -113,6 +98,21 @@ class SnapshotContractsTest {
         "The number of chunks that s1 sent",
         f.installs().size(),
         0);
+    checkThatOnlyOneOfTwoTransfersEnds();
+  }
+
+  private static void checkThatOnlyOneOfTwoTransfersEnds() {
+    SnapshotsFixture f = SnapshotsFixture.withNonvoter().leadWithSnapshot();
+    SnapshotMeta meta = f.snapshots.latest().orElseThrow();
+    f.replies("s4", meta, CONTENT.size(), true);
+    String got = "s2 and the nonvoter s4 both needed a snapshot, and only s4 has installed it.";
+    expect(got, "The matchIndex of s2", f.replication.progress("s2").matchIndex(), 0);
+    expect(got, "The matchIndex of s4", f.replication.progress("s4").matchIndex(), meta.getIndex());
+    expect(
+        got,
+        "The list of followers with a running transfer",
+        f.snapshots.sending().keySet(),
+        List.of("s2"));
   }
 
   @Points(1)
@@ -121,6 +121,10 @@ class SnapshotContractsTest {
   @Bugs("S22")
   @Test
   void snapshotThatEndsAtTheCommitIndexIsNotReceived() {
+    SnapshotsFixture behind = start(1, 1, 1);
+    behind.append(4, 3, 1, 3);
+    behind.install("s2", 4, meta(4, 2), 0, 3);
+    behind.expect("The flag \"installed\" in its answer", behind.saysInstalled(), false);
     SnapshotsFixture f = start(1, 1, 1);
     f.append(4, 4, 1, 4);
     f.install("s2", 4, meta(4, 1), 0, 3);
@@ -136,7 +140,7 @@ class SnapshotContractsTest {
   @Test
   void runningWriteAndRunningRestoreAreNotDisturbed() {
     SnapshotsFixture restoring = start(1, 1);
-    receiveWhole(restoring, meta(5, 4));
+    restoring.receiveWhole(meta(5, 4));
     boolean restores = !restoring.effects.of(Restore.class).isEmpty();
     restoring.install("s2", 4, meta(12, 4), 0, 3);
     if (restores) {
@@ -145,6 +149,8 @@ class SnapshotContractsTest {
           "The number of chunks that s1 writes",
           restoring.effects.of(StoreChunk.class).size(),
           0);
+      checkLateChunkDuringRestore(meta(5, 4));
+      checkLateChunkDuringRestore(meta(2, 1));
     }
     SnapshotsFixture writing = start(1, 1);
     writing.install("s2", 4, meta(5, 4), 0, 3);
@@ -152,6 +158,26 @@ class SnapshotContractsTest {
     HarmlessFailure.throwIf(
         !writing.answers().isEmpty(),
         "The leader asked for the offset while s1 was writing a chunk. s1 answered, but should leave the answer to chunkStored.");
+  }
+
+  /** Checks that a late chunk does not make the follower forget its running restore. */
+  private static void checkLateChunkDuringRestore(SnapshotMeta late) {
+    SnapshotsFixture f = start(1, 1);
+    f.append(4, 3, 1, 2);
+    f.receiveWhole(meta(5, 4));
+    f.install("s2", 4, late, 0, 3);
+    String got =
+        "s1 has commitIndex 2, and restores a snapshot up to entry 5.\n"
+            + "It got a late chunk of the snapshot up to entry "
+            + late.getIndex();
+    String subject = "The number of chunks that s1 writes during the restore";
+    expect(got + ".", subject, f.effects.of(StoreChunk.class).size(), 0);
+    f.install("s2", 4, meta(12, 4), 0, 3);
+    expect(
+        got + ", and then a chunk of a newer one.",
+        subject,
+        f.effects.of(StoreChunk.class).size(),
+        0);
   }
 
   @Points(1)
@@ -162,8 +188,7 @@ class SnapshotContractsTest {
   void chunkOfAnEndedTransferIsIgnored() {
     SnapshotsFixture f = start(1, 1);
     f.install("s2", 4, meta(5, 4), 0, 3);
-    requireWrite(f);
-    StoreChunk chunk = f.only(StoreChunk.class);
+    StoreChunk chunk = f.writtenChunk();
     f.step(step -> f.snapshots.storeFailed(step, chunk));
     String situation =
         "A transfer to s1 has ended. Then the disk reported a chunk of this transfer as stored.";
@@ -174,6 +199,25 @@ class SnapshotContractsTest {
           situation + "\ns1 threw a NullPointerException, but should ignore the chunk.", e);
     }
     expect(situation, "The number of answers that s1 sent", f.answers().size(), 0);
+    checkLateWriteOfReplacedSnapshot();
+  }
+
+  /** Lets the first of two running writes end, which belongs to a replaced transfer. */
+  private static void checkLateWriteOfReplacedSnapshot() {
+    SnapshotsFixture f = start(1, 1);
+    f.install("s2", 4, meta(9, 3), 0, 3);
+    StoreChunk late = f.writtenChunk();
+    SnapshotMeta newer = meta(12, 4);
+    f.install("s2", 4, newer, 0, 3);
+    f.stored(late);
+    f.answers().stream()
+        .filter(answer -> answer.getId().equals(newer.getId()))
+        .forEach(
+            answer ->
+                f.expect(
+                    "A newer snapshot has replaced that one. The offset in its answer about the newer one",
+                    answer.getOffset(),
+                    0));
   }
 
   @Points(1)
@@ -189,7 +233,7 @@ class SnapshotContractsTest {
             .build();
     SnapshotsFixture f = start(1, 1);
     f.append(2, 3, 1, 0, configuration(4, 2));
-    receiveWhole(f, meta);
+    f.receiveWhole(meta);
     f.step(step -> f.snapshots.restored(step, meta));
     List<String> order =
         f.effects.list().stream()
@@ -210,7 +254,7 @@ class SnapshotContractsTest {
   @Test
   void serverThatLeadsAfterTheRestoreSendsNoAnswer() {
     SnapshotsFixture f = start(1, 1);
-    receiveWhole(f, meta(5, 4));
+    f.receiveWhole(meta(5, 4));
     f.append(4, 3, 1, 0, entry(4, 4), entry(5, 4));
     f.lead();
     f.step(step -> f.snapshots.restored(step, meta(5, 4)));

@@ -13,6 +13,7 @@ import io.raftlessons.core.RaftCore;
 import io.raftlessons.core.Role;
 import io.raftlessons.core.Step;
 import io.raftlessons.course.Expectations;
+import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.election.Election;
 import io.raftlessons.election.ElectionParts;
 import io.raftlessons.membership.ConfigurationHistory;
@@ -101,6 +102,13 @@ final class SnapshotsFixture {
   /** Returns a server with an empty log. */
   static SnapshotsFixture empty() {
     return new SnapshotsFixture(BOUNDS, List.of());
+  }
+
+  /** Returns a server of a group that also has the nonvoter s4. */
+  static SnapshotsFixture withNonvoter() {
+    Configuration all = GROUP.toBuilder().addServers(Configurations.nonvoter("s4", "s4")).build();
+    Entry first = configuration(1, 1).toBuilder().setData(all.toByteString()).build();
+    return new SnapshotsFixture(BOUNDS, List.of(first));
   }
 
   private SnapshotsFixture(SnapshotConfig bounds, List<Entry> entries) {
@@ -228,13 +236,19 @@ final class SnapshotsFixture {
     List<Entry> applied = new ArrayList<>();
     effects.of(LogEffect.Apply.class).forEach(apply -> applied.addAll(apply.entries()));
     expect("The list of entries that it applies", inWords(applied), inWords(List.of(entries)));
-    expect("The content of these entries", applied, List.of(entries));
+    expect(
+        "The content of these entries",
+        applied.equals(List.of(entries)) ? "unchanged" : "changed",
+        "unchanged");
   }
 
   /** Fails the test unless two snapshots have the same metadata. */
   void expectSnapshot(String subject, SnapshotMeta actual, SnapshotMeta expected) {
     expect(subject, actual.getId(), expected.getId());
-    expect(subject, actual, expected);
+    expect(
+        "The metadata of that snapshot",
+        actual.equals(expected) ? "unchanged" : "changed",
+        "unchanged");
   }
 
   void expectNewest(SnapshotMeta expected) {
@@ -333,6 +347,36 @@ final class SnapshotsFixture {
   /** Receives a request for the offset of the next chunk. */
   Effects ask(String from, long term, SnapshotMeta meta) {
     return install(from, term, meta, 0, 0);
+  }
+
+  /** Receives all chunks of a snapshot from s2, the leader of term 4, and stores them. */
+  SnapshotsFixture receiveWhole(SnapshotMeta meta) {
+    stored(receiveUpToLastWrite(meta));
+    return this;
+  }
+
+  /** Receives all chunks of a snapshot, and returns the last one, which is not stored yet. */
+  StoreChunk receiveUpToLastWrite(SnapshotMeta meta) {
+    install("s2", 4, meta, 0, 3);
+    stored(writtenChunk());
+    install("s2", 4, meta, 3, 3);
+    stored(writtenChunk());
+    install("s2", 4, meta, 6, 1);
+    return writtenChunk();
+  }
+
+  /** Returns the chunk that the follower writes. A follower that only waits endangers no data. */
+  StoreChunk writtenChunk() {
+    expect("The flag \"installed\" in its answer", saysInstalled(), false);
+    HarmlessFailure.throwIf(
+        effects.of(StoreChunk.class).isEmpty(),
+        got
+            + "\nThat is the next chunk of a snapshot that s1 needs. It wrote nothing, but should write the chunk.");
+    return only(StoreChunk.class);
+  }
+
+  boolean saysInstalled() {
+    return answers().stream().anyMatch(answer -> answer.getInstalled());
   }
 
   /** Reports that the chunk from the last step is stored. */
