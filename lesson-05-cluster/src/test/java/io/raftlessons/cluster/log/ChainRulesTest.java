@@ -11,14 +11,16 @@ import io.raftlessons.course.Exercise;
 import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
 /** Tests how the chain of a partition changes, and how many copies are enough. */
 class ChainRulesTest {
-  private static final Segment FIRST = segment("s1", 1, "a", "a", "b", "c");
-  private static final Segment SECOND = segment("s2", 5, "b", "a", "b");
+  private static final Segment FIRST = segment("seg1", 1, "a", "a", "b", "c");
+  private static final Segment SECOND = segment("seg2", 5, "b", "a", "b");
 
   private final ChainRules rules = TestedLog.RULES.create();
 
@@ -51,34 +53,48 @@ class ChainRulesTest {
     }
   }
 
-  /** In a segment with five copies, two of which commit, a majority is not enough. */
+  /** A segment stores how many copies a commit needs, which need not be a majority. */
   @Points(2)
   @Exercise("5.1")
   @Rule("SO-2")
   @Bugs("P02")
   @Test
   void sealedCopiesMeetAllCopiesThatCommit() {
-    String[] nodes = {"a", "b", "c", "d", "e"};
-    int[] expected = {1, 1, 2, 3, 4};
-    int[] sealed = new int[nodes.length];
+    List<Segment> segments = new ArrayList<>();
     for (int copies = 1; copies <= 5; copies++) {
-      Segment segment = segment("s1", 1, "a", Arrays.copyOf(nodes, copies));
-      sealed[copies - 1] = rules.copiesToSeal(segment);
-      assertThat(sealed[copies - 1])
-          .withFailMessage(
-              "A segment has %s copies, and a commit needs %s. A node seals %s, but it must seal %s.",
-              copies, segment.copiesToCommit(), sealed[copies - 1], expected[copies - 1])
-          .isGreaterThanOrEqualTo(expected[copies - 1]);
+      for (int toCommit = copies; toCommit >= Math.min(2, copies); toCommit--) {
+        segments.add(segment("seg1", 1, toCommit, LogMessages.nodes(copies)));
+      }
     }
-    HarmlessFailure.throwIf(
-        !Arrays.equals(sealed, expected),
-        "Of 1 to 5 copies, a node seals %s, but should seal only %s."
-            .formatted(Arrays.toString(sealed), Arrays.toString(expected)));
+    for (Segment segment : segments) {
+      assertThat(openCopies(segment))
+          .withFailMessage(
+              sealInWords(segment) + ", so the old writer can still commit. It must seal more.")
+          .isLessThan(segment.copiesToCommit());
+    }
+    for (Segment segment : segments) {
+      HarmlessFailure.throwIf(
+          openCopies(segment) < segment.copiesToCommit() - 1,
+          sealInWords(segment) + ", but should seal fewer.");
+    }
+  }
+
+  private int openCopies(Segment segment) {
+    return segment.disks().size() - rules.copiesToSeal(segment);
+  }
+
+  private String sealInWords(Segment segment) {
+    return String.format(
+        Locale.ROOT,
+        "A segment has %d copies, and a commit needs %d.\nA node seals %d",
+        segment.disks().size(),
+        segment.copiesToCommit(),
+        rules.copiesToSeal(segment));
   }
 
   @Test
   void newSegmentIsAddedAtTheEndOfTheChain() {
-    Segment next = segment("s3", 9, "c", "b", "c");
+    Segment next = segment("seg3", 9, "c", "b", "c");
     assertThat(rules.extended(chain(2, FIRST, SECOND), next))
         .isEqualTo(chain(3, FIRST, SECOND, next));
     assertThat(rules.extended(Chain.EMPTY, FIRST)).isEqualTo(chain(1, FIRST));
@@ -92,19 +108,30 @@ class ChainRulesTest {
   void segmentWithTheSameBaseIsReplaced() {
     Chain chain = chain(2, FIRST, SECOND);
     expect(
-        "The chain \"2: [s1, s2]\" got the segment s3, and s2 has records.",
+        "The chain \"2: [seg1, seg2]\" got the segment seg3, and seg2 has records.",
         "The new chain",
-        text(rules.extended(chain, segment("s3", 9, "c", "b", "c"))),
-        "3: [s1, s2, s3]");
-    String sameBase = text(rules.extended(chain, segment("s3", 5, "c", "b", "c")));
-    HarmlessFailure.throwIf(
-        sameBase.equals("3: [s1, s2, s3]"),
-        "The new segment s3 has the same base as s2, so no record is read from s2. The chain keeps s2, but s3 must replace it.");
+        text(rules.extended(chain, segment("seg3", 9, "c", "b", "c"))),
+        "3: [seg1, seg2, seg3]");
     expect(
-        "The chain \"2: [s1, s2]\" got the segment s3, which has the same base as s2.",
+        "The chain \"2: [seg1, seg2]\" got the segment seg3, and seg2 has a single record.",
+        "The new chain",
+        text(rules.extended(chain, segment("seg3", 6, "b", "a", "b"))),
+        "3: [seg1, seg2, seg3]");
+    String sameBase = text(rules.extended(chain, segment("seg3", 5, "c", "b", "c")));
+    HarmlessFailure.throwIf(
+        sameBase.equals("3: [seg1, seg2, seg3]"),
+        "The new segment seg3 has the same base as seg2, so no record is read from seg2. The chain keeps seg2, but seg3 must replace it.");
+    expect(
+        "The chain \"2: [seg1, seg2]\" got the segment seg3, which has the same base as seg2.",
         "The new chain",
         sameBase,
-        "3: [s1, s3]");
+        "3: [seg1, seg3]");
+    String onlySegment = text(rules.extended(chain(1, FIRST), segment("seg2", 1, "b", "b", "c")));
+    String got = "The chain \"1: [seg1]\" got the segment seg2, which has the same base as seg1.";
+    HarmlessFailure.throwIf(
+        onlySegment.equals("2: [seg1, seg2]"),
+        got + " The chain keeps seg1, but seg2 must replace it.");
+    expect(got, "The new chain", onlySegment, "2: [seg2]");
   }
 
   @Points(2)
@@ -113,14 +140,16 @@ class ChainRulesTest {
   @Bugs("P17")
   @Test
   void segmentLeavesTheChainOnlyIfSnapshotsHaveAllItsRecords() {
-    Chain chain = chain(3, FIRST, SECOND, segment("s3", 9, "c", "b", "c"));
-    String[] trimmed = {"3: [s1, s2, s3]", "3: [s2, s3]", "3: [s2, s3]", "3: [s3]", "3: [s3]"};
+    Chain chain = chain(3, FIRST, SECOND, segment("seg3", 9, "c", "b", "c"));
+    String[] trimmed = {
+      "3: [seg1, seg2, seg3]", "3: [seg2, seg3]", "3: [seg2, seg3]", "3: [seg3]", "3: [seg3]"
+    };
     long[] snapshots = {4, 5, 8, 9, 100};
     for (int i = 0; i < snapshots.length; i++) {
       String kept = text(rules.trimmed(chain, snapshots[i]));
       assertThat(kept)
           .withFailMessage(
-              "Segment s1 begins at record 1, s2 at 5 and s3 at 9. Snapshots have the records below %s.\nThe chain is %s, but should be %s.",
+              "Segment seg1 begins at record 1, seg2 at 5 and seg3 at 9. Snapshots have the records below %s.\nThe chain is %s, but should be %s.",
               snapshots[i], kept, trimmed[i])
           .isIn(Arrays.asList(trimmed).subList(0, i + 1));
     }

@@ -132,6 +132,13 @@ class LogContractsTest {
     HarmlessFailure.throwIf(
         copy().commit() < 2,
         "A message without records said that record 1 is committed. The copy ignored that, but should note it.");
+    answerTo("a", store("s1", 4, 3, "w"));
+    step.now = 897;
+    expect(
+        "The writer sent a record after a gap at time 598, and the election timeout is 300. b asked for a seal at time 897.",
+        "The field sealed of the answer",
+        answerTo("b", seal("s1")).message().getSealed().getSealed(),
+        false);
   }
 
   @Points(1)

@@ -53,6 +53,18 @@ final class LogMessages {
     return new Segment(id, base, base, writer, Math.min(2, on.length), disks);
   }
 
+  /** Returns a segment of the writer a, with a copy on each of these nodes. */
+  static Segment segment(String id, long base, int copiesToCommit, List<String> on) {
+    SortedMap<String, Long> disks = new TreeMap<>();
+    on.forEach(node -> disks.put(node, diskOf(node)));
+    return new Segment(id, base, base, "a", copiesToCommit, disks);
+  }
+
+  /** Returns the names of up to five nodes, beginning with a. */
+  static List<String> nodes(int count) {
+    return List.of("a", "b", "c", "d", "e").subList(0, count);
+  }
+
   static long diskOf(String node) {
     return node.charAt(0) - 'a' + 1;
   }

@@ -266,6 +266,21 @@ class PartitionLogTest {
         "c asked for the seal at the times 200 and 400, and the election timeout is 300. The time is ";
     expect(situation + "499.", "The number of attempts of b to open a segment", at(499), 0);
     expect(situation + "501.", "The number of attempts of b to open a segment", at(501), 1);
+    checkSeveralAttempts();
+  }
+
+  private static void checkSeveralAttempts() {
+    LeaderWatch watch = TestedLog.PARTS.watch().create(new OpeningDelay(CONFIG, () -> 0), 0);
+    watch.attemptHeard(100, "c seals s1");
+    watch.attemptHeard(200, "c stores s2");
+    watch.attemptHeard(300, "c stores s2");
+    String got =
+        "A node with a delay of 300 heard an attempt at time 100, and another at 200 and again at 300.";
+    expect(got, "mustOpen at time 499", watch.mustOpen(499, false), false);
+    expect(got, "mustOpen at time 501", watch.mustOpen(501, false), true);
+    expect(
+        got, "For a node that is behind, mustOpen at time 799", watch.mustOpen(799, true), false);
+    expect(got, "For a node that is behind, mustOpen at time 801", watch.mustOpen(801, true), true);
   }
 
   @Test

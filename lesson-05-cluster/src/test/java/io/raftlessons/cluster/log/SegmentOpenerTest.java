@@ -7,6 +7,8 @@ import static io.raftlessons.cluster.log.LogMessages.records;
 import static io.raftlessons.cluster.log.LogMessages.segment;
 import static io.raftlessons.cluster.log.LogMessages.stored;
 import static io.raftlessons.course.Expectations.expect;
+import static io.raftlessons.course.Expectations.expectAtLeast;
+import static io.raftlessons.course.Expectations.expectAtMost;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.cluster.log.SegmentOpener.Outcome;
@@ -133,6 +135,10 @@ class SegmentOpenerTest {
   @Bugs("P05")
   @Test
   void recordsThatMayBeAcknowledgedAreCopiedIntoTheNewSegment() {
+    checkRecordsInDoubt(3, List.of(2, 3));
+    checkRecordsInDoubt(2, List.of(3));
+    checkRecordsInDoubt(4, List.of(4, 3));
+    checkRecordsInDoubt(5, List.of(2, 5, 3));
     opener.onChain(step, CHAIN);
     sealed("c", 5, 2);
     sealed("b", 4, 3);
@@ -171,6 +177,59 @@ class SegmentOpenerTest {
         "The list of records that b sends to a next",
         firstSentToA(),
         List.of(4L));
+  }
+
+  /**
+   * Lets b seal the last segment of a chain.
+   *
+   * @param answers the answers of b, c and so on
+   */
+  private static SegmentOpener afterSeal(RecordingStep turn, Chain chain, List<Sealed> answers) {
+    Segment last = chain.last().orElseThrow();
+    List<String> nodes = List.copyOf(last.disks().keySet());
+    SegmentOpener next =
+        TestedLog.PARTS.opener().create(CONFIG, 0, "b", 2, "s4", chain, 1, () -> nodes);
+    next.onChain(turn, chain);
+    for (int i = answers.size() - 1; i >= 0; i--) {
+      String node = nodes.get(i + 1);
+      next.onMessage(
+          turn,
+          node,
+          diskOf(node),
+          SegmentMessage.newBuilder().setSegment(last.id()).setSealed(answers.get(i)).build());
+    }
+    next.send(turn);
+    return next;
+  }
+
+  /** Plays the picture of page 5.3, in which only record 1 is known to be committed. */
+  private static void checkRecordsInDoubt(int nodes, List<Integer> tails) {
+    RecordingStep turn = new RecordingStep();
+    Chain chain = chain(7, segment("s1", 1, nodes / 2 + 1, LogMessages.nodes(nodes)));
+    afterSeal(
+        turn,
+        chain,
+        tails.stream()
+            .map(tail -> Sealed.newBuilder().setSealed(true).setTail(tail).setCommit(2).build())
+            .toList());
+    String got =
+        "A segment has "
+            + nodes
+            + " copies. The sealed ones have the tails "
+            + tails
+            + " and the commit 2.";
+    assertThat(turn.sent.stream().anyMatch(sent -> sent.message().hasStore()))
+        .withFailMessage(
+            got + "\nb began its segment without record 2, but should copy that record.")
+        .isFalse();
+    for (RecordingStep.Sent read : turn.take(SegmentMessage::hasReadRecords)) {
+      expectAtMost(
+          got, "The first record that b copies", read.message().getReadRecords().getFirst(), 2);
+      for (int tail : tails) {
+        expectAtLeast(
+            got, "The tail up to which b copies", read.message().getReadRecords().getEnd(), tail);
+      }
+    }
   }
 
   /** Returns the first LSN of each message with a record of the new segment. */
@@ -296,6 +355,12 @@ class SegmentOpenerTest {
         "The list of bases in the new chain",
         basesAfterSnapshots(10, 9),
         List.of(1L, 10L, 12L));
+    checkChainAfterSnapshots(3, List.of(121, 91), 50);
+    checkChainAfterSnapshots(3, List.of(91, 121), 50);
+    checkChainAfterSnapshots(3, List.of(121, 0), 1);
+    checkChainAfterSnapshots(2, List.of(121), 1);
+    checkChainAfterSnapshots(4, List.of(121, 121), 1);
+    checkChainAfterSnapshots(5, List.of(121, 40, 91), 1);
     List<Long> bases = basesAfterSnapshots(10, 10);
     HarmlessFailure.throwIf(
         bases.equals(List.of(1L, 10L, 12L)),
@@ -311,6 +376,53 @@ class SegmentOpenerTest {
         "Two nodes have all records of the second segment in snapshots, so it should leave the chain. It stays.");
     expect(
         situation + "12 on two nodes.", "The list of bases in the new chain", last, List.of(12L));
+  }
+
+  /**
+   * Plays the picture of page 5.5.
+   *
+   * @param snapshots for each node that answers the seal, the LSN after its snapshots
+   * @param needed the base of the first segment that must stay in the chain
+   */
+  private static void checkChainAfterSnapshots(int count, List<Integer> snapshots, long needed) {
+    List<String> nodes = LogMessages.nodes(count);
+    int toCommit = count / 2 + 1;
+    Chain chain =
+        chain(
+            7,
+            segment("s1", 1, toCommit, nodes),
+            segment("s2", 50, toCommit, nodes),
+            segment("s3", 100, toCommit, nodes));
+    Sealed.Builder answer = Sealed.newBuilder().setSealed(true).setTail(130).setCommit(130);
+    RecordingStep turn = new RecordingStep();
+    SegmentOpener next =
+        afterSeal(
+            turn,
+            chain,
+            snapshots.stream().map(lsn -> answer.setInSnapshots(lsn).build()).toList());
+    Stored stored = LogMessages.stored(Stored.State.OPEN, 130, 0);
+    for (String node : nodes) {
+      next.onMessage(
+          turn,
+          node,
+          diskOf(node),
+          SegmentMessage.newBuilder().setSegment("s4").setStored(stored).build());
+    }
+    next.send(turn);
+    String got =
+        String.format(
+            Locale.ROOT,
+            "The segments begin at 1, 50 and 100, and a commit needs %d of %d nodes.\nThe nodes that have answered have snapshots of the records below %s.",
+            toCommit,
+            count,
+            snapshots);
+    for (RecordingStep.Replacement replacement : turn.replacements) {
+      expectAtMost(
+          got,
+          "The first record of the new chain",
+          replacement.next().segments().get(0).base(),
+          needed);
+    }
   }
 
   /** After a recovery, the only copy may know of commits that it has not received. */

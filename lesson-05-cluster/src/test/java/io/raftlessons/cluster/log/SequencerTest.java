@@ -6,6 +6,7 @@ import static io.raftlessons.cluster.log.LogMessages.records;
 import static io.raftlessons.cluster.log.LogMessages.segment;
 import static io.raftlessons.cluster.log.LogMessages.stored;
 import static io.raftlessons.course.Expectations.expect;
+import static io.raftlessons.course.Expectations.expectAtLeast;
 import static io.raftlessons.course.Expectations.expectAtMost;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
@@ -25,6 +26,34 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class SequencerTest {
+  /**
+   * A segment whose copies have got differently far, in LSNs or in time.
+   *
+   * @param reached the value of each copy, beginning with that of a
+   * @param ofEnough the highest value that as many copies as a commit needs have reached
+   */
+  private record Shape(List<Integer> reached, int copiesToCommit, long ofEnough) {
+    String situation(String values) {
+      return "The copies have "
+          + values
+          + " "
+          + reached
+          + ", and a commit needs "
+          + copiesToCommit
+          + " of them.\nA nonvoter, which the segment does not name, has reached 9.";
+    }
+  }
+
+  /** The examples of pages 5.2 and 5.4, and segments with two and four copies. */
+  private static final List<Shape> SHAPES =
+      List.of(
+          new Shape(List.of(8, 6, 4), 2, 6),
+          new Shape(List.of(8, 6, 4), 3, 4),
+          new Shape(List.of(9, 8, 6, 4, 4), 3, 6),
+          new Shape(List.of(8, 6), 2, 6),
+          new Shape(List.of(4, 8, 2, 6), 3, 4),
+          new Shape(List.of(2, 8, 8, 6), 3, 6));
+
   private final RecordingStep step = new RecordingStep();
   private final List<String> nodes = new ArrayList<>(List.of("a", "b", "c"));
   private final Sequencer sequencer =
@@ -66,6 +95,13 @@ class SequencerTest {
     sequencer.send(step);
     expect(
         "One of three copies has record 1.", "The first uncommitted record", sequencer.commit(), 1);
+    for (Shape shape : SHAPES) {
+      expectAtMost(
+          shape.situation("the tails"),
+          "The first uncommitted record",
+          writerOf(shape).commit(),
+          shape.ofEnough());
+    }
     answer("c", 2);
     sequencer.send(step);
     HarmlessFailure.throwIf(
@@ -76,30 +112,36 @@ class SequencerTest {
         "The first uncommitted record",
         sequencer.commit(),
         2);
-    expect(
-        "Two copies have record 1, but the segment needs three.",
-        "The first uncommitted record",
-        commitWithTwoOfThreeNeededCopies(),
-        1);
+    for (Shape shape : SHAPES) {
+      HarmlessFailure.throwIf(
+          writerOf(shape).commit() < shape.ofEnough(),
+          shape.situation("the tails")
+              + "\nThe commit should be "
+              + shape.ofEnough()
+              + ". It is lower.");
+    }
   }
 
-  /** Returns the commit of another segment, which needs three copies and has a record on two. */
-  private long commitWithTwoOfThreeNeededCopies() {
+  /** Returns a writer whose copies have answered with their values as both tail and time. */
+  private static Sequencer writerOf(Shape shape) {
+    List<String> voters = LogMessages.nodes(shape.reached().size());
+    List<String> receivers = new ArrayList<>(voters);
+    receivers.add("n");
+    List<ByteString> records = records("1", "2", "3", "4", "5", "6", "7", "8");
     Sequencer writer =
-        TestedLog.SEQUENCER.create(CONFIG, 0, "s1", Chain.EMPTY, 1, List.of(), () -> nodes);
-    writer.send(step);
-    for (String node : nodes) {
-      writer.onStored(step, node, diskOf(node), stored(Stored.State.OPEN, 1, step.now));
+        TestedLog.SEQUENCER.create(CONFIG, 0, "s1", Chain.EMPTY, 1, records, () -> receivers);
+    RecordingStep turn = new RecordingStep();
+    writer.send(turn);
+    writer.lead(segment("s1", 1, shape.copiesToCommit(), voters), turn.now);
+    turn.now = 10;
+    for (int i = 0; i < voters.size(); i++) {
+      String voter = voters.get(i);
+      long reached = shape.reached().get(i);
+      writer.onStored(turn, voter, diskOf(voter), stored(Stored.State.OPEN, reached, reached));
     }
-    writer.lead(
-        new Segment("s1", 1, 1, "a", 3, segment("s1", 1, "a", "a", "b", "c").disks()), step.now);
-    writer.append(ByteString.copyFromUtf8("x"));
-    writer.send(step);
-    for (String node : List.of("a", "c")) {
-      writer.onStored(step, node, diskOf(node), stored(Stored.State.OPEN, 2, step.now));
-    }
-    writer.send(step);
-    return writer.commit();
+    writer.onStored(turn, "n", diskOf("n"), stored(Stored.State.OPEN, 9, 9));
+    writer.send(turn);
+    return writer;
   }
 
   @Points(1)
@@ -117,6 +159,13 @@ class SequencerTest {
             "Record 1 is on a, and on b, whose disk was emptied after the segment began. The leader committed the record,"
                 + " but it must count only the copies on the disks that the segment names.")
         .isLessThan(2);
+    sequencer.onStored(step, "c", 98, stored(Stored.State.OPEN, 2, 0));
+    sequencer.send(step);
+    expect(
+        "A commit needs two copies. Only a counts, because the disks of b and c were emptied.",
+        "The first uncommitted record",
+        sequencer.commit(),
+        1);
   }
 
   @Points(1)
@@ -347,6 +396,11 @@ class SequencerTest {
         "confirmedAt",
         sequencer.confirmedAt(),
         0);
+    String times = "answered the messages of the times";
+    for (Shape shape : SHAPES) {
+      expectAtMost(
+          shape.situation(times), "confirmedAt", writerOf(shape).confirmedAt(), shape.ofEnough());
+    }
     answer("b", 1);
     HarmlessFailure.throwIf(
         sequencer.confirmedAt() < 70,
@@ -356,6 +410,14 @@ class SequencerTest {
         "confirmedAt",
         sequencer.confirmedAt(),
         70);
+    for (Shape shape : SHAPES) {
+      HarmlessFailure.throwIf(
+          writerOf(shape).confirmedAt() < shape.ofEnough(),
+          shape.situation(times)
+              + "\nconfirmedAt should be "
+              + shape.ofEnough()
+              + ". It is earlier.");
+    }
   }
 
   private void answerMessageOf(long sentAt, String... nodes) {
@@ -391,6 +453,7 @@ class SequencerTest {
         answers,
         List.of());
     answerMessageOf(10, "c");
+    checkReadsOfWhichOnlySomeAreConfirmed();
     HarmlessFailure.throwIf(
         answers.isEmpty(),
         "Two of three copies have confirmed the leader after a read arrived, so the leader should answer. The read still waits.");
@@ -403,6 +466,70 @@ class SequencerTest {
         !asked.equals(List.of("a", "b", "c")),
         "A read arrived. The leader asked %s, but it must ask a, b and c at once."
             .formatted(asked));
+  }
+
+  /** Plays the picture of page 5.4, with two reads at time 10 and a commit before time 20. */
+  private static void checkReadsOfWhichOnlySomeAreConfirmed() {
+    Sequencer leader = writerOf(new Shape(List.of(1, 1, 1), 2, 1));
+    RecordingStep turn = new RecordingStep();
+    List<Long> early = new ArrayList<>();
+    List<Long> late = new ArrayList<>();
+    turn.now = 10;
+    leader.read(turn, 0, early::add);
+    leader.read(turn, 0, early::add);
+    turn.now = 11;
+    acknowledgeFirstRecord(leader, turn, 1);
+    long commit = leader.commit();
+    turn.now = 20;
+    turn.sent.clear();
+    leader.read(turn, 0, late::add);
+    leader.send(turn);
+
+    turn.now = 30;
+    acknowledgeFirstRecord(leader, turn, 11);
+    String got =
+        "Two reads arrived at time 10, and one at 20. At time 30, a and b answered the message of time 11.";
+    assertThat(late)
+        .withFailMessage(
+            got
+                + "\nThe leader answered the read of time 20, but should wait: another node may have led by then.")
+        .isEmpty();
+    int answeredInTime = early.size();
+    boolean askedAgain = turn.sent.stream().anyMatch(sent -> sent.to().equals("c"));
+
+    acknowledgeFirstRecord(leader, turn, 30);
+    expectAtMost(
+        "The copies have confirmed the leader twice after two reads.",
+        "The number of answers to these reads",
+        early.size(),
+        2);
+    for (long index : late) {
+      expectAtLeast(
+          "A read arrived after the commit of record 1, while earlier reads waited.",
+          "Its index",
+          index,
+          commit);
+    }
+    HarmlessFailure.throwIf(
+        answeredInTime < 2,
+        got + "\nA read of time 10 still waits, but the leader should answer both.");
+    HarmlessFailure.throwIf(
+        !askedAgain,
+        got
+            + "\nThe read of time 20 waits for a heartbeat, but the leader should ask the copies for it.");
+    HarmlessFailure.throwIf(
+        late.isEmpty(),
+        "A read arrived at time 20, and a and b have answered a message of time 30. The read still waits, but the leader should answer it.");
+  }
+
+  /** Runs a turn in which a and b answer the message of a time. */
+  private static void acknowledgeFirstRecord(Sequencer leader, RecordingStep turn, long sentAt) {
+    for (String node : List.of("a", "b")) {
+      leader.onStored(turn, node, diskOf(node), stored(Stored.State.OPEN, 2, sentAt));
+    }
+    leader.send(turn);
+    leader.answerReads();
+    leader.send(turn);
   }
 
   @Test

@@ -87,6 +87,15 @@ class JournalRulesTest {
         "Its result in the journal",
         result(journal(replica.machine.start(id).orElseThrow()).get(2)),
         "first");
+    SuspensionRules rules = TestedServices.RULES.create();
+    PersistentMap<String, Integer> arrived =
+        PersistentMap.<String, Integer>empty().with("a", 2).with("c", 4);
+    String got = "The journal has results for a and c.";
+    expect(got, "The result of accepts for a", rules.accepts(arrived, "a"), false);
+    expect(got, "The result of accepts for c", rules.accepts(arrived, "c"), false);
+    HarmlessFailure.throwIf(
+        !rules.accepts(arrived, "b"),
+        got + " The partition dropped the first result for b, but must accept it.");
   }
 
   @Points(2)
@@ -112,6 +121,21 @@ class JournalRulesTest {
         .withFailMessage(
             "The service knows entries 0 to 2, and the awaited result is entry 3. The suspension must be over.")
         .isTrue();
+    checkSuspensionFor(List.of("a", "b", "c"), true);
+    checkSuspensionFor(List.of("c", "b", "a"), true);
+    checkSuspensionFor(List.of("a", "c"), false);
+  }
+
+  private static void checkSuspensionFor(List<String> awaited, boolean isOver) {
+    PersistentMap<String, Integer> arrived =
+        PersistentMap.<String, Integer>empty().with("a", 2).with("b", 5);
+    expect(
+        "The service knows entries 0 to 2, and waits for any of "
+            + awaited
+            + ".\nResult a is entry 2, b is entry 5, and c has not arrived.",
+        "The result of isOver",
+        TestedServices.RULES.create().isOver(arrived, awaited, 3),
+        isOver);
   }
 
   @Points(1)
@@ -140,6 +164,11 @@ class JournalRulesTest {
         .withFailMessage(
             "A handler waits for result a, and result b arrives. The handler must stay suspended.")
         .isFalse();
+    expect(
+        "A handler waits for any of the results a, b and c, and result b arrives.",
+        "The result of wakes",
+        TestedServices.RULES.create().wakes(List.of("a", "b", "c"), "b"),
+        true);
   }
 
   @Test
