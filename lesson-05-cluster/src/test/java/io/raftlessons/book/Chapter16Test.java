@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Plays the runs of chapter 16 on the log of a partition, with the commands of the scenario
- * scripts. The traces call the segments A and B "s1" and "s2", and the list of segments "chain".
- * {@code RegisteredServicesTest} kills a leader during a payment, which then runs again.
+ * scripts. The traces call the segments A and B "seg1" and "seg2", and the list of segments
+ * "chain". {@code RegisteredServicesTest} kills a leader during a payment, which then runs again.
  */
 class Chapter16Test {
   /** The picture of segment A. The messages with Bob's record are still on their way. */
@@ -70,10 +70,10 @@ class Chapter16Test {
     assertThat(trace)
         .containsSubsequence(
             "tells the client of Ada: LeadershipLost",
-            "leads with s2 from record 7",
+            "leads with seg2 from record 7",
             "tells the client of Bob: applied at 8",
-            "node1 < node2  Records 1..6 of s1");
-    assertThat(trace).containsOnlyOnce("node1 < node2  Records 1..6 of s1");
+            "node1 < node2  Records 1..6 of seg1");
+    assertThat(trace).containsOnlyOnce("node1 < node2  Records 1..6 of seg1");
   }
 
   @Test
@@ -81,22 +81,22 @@ class Chapter16Test {
     assertThat(play(SEGMENT_A + "state"))
         .contains(
             "tells the client of Ada: applied at 4",
-            "node1: role=FOLLOWER leader=node2 commitIndex=3 s1=1..4",
-            "node2: role=LEADER leader=node2 commitIndex=4 s1=1..5",
-            "node3: role=FOLLOWER leader=node2 commitIndex=3 s1=1..3");
+            "node1: role=FOLLOWER leader=node2 commitIndex=3 seg1=1..4",
+            "node2: role=LEADER leader=node2 commitIndex=4 seg1=1..5",
+            "node3: role=FOLLOWER leader=node2 commitIndex=3 seg1=1..3");
   }
 
   @Test
   void takeoverKeepsAdasTicketAndRefusesBobsRecord() {
     assertThat(play(SEGMENT_A + CLEO_BUYS_AND_BOBS_RECORD_ARRIVES))
         .containsSubsequence(
-            "node3: leads. The chain is s1 from 1 on node1 node2 node3, s2 from 4 on node1 node3",
+            "node3: leads. The chain is seg1 from 1 on node1 node2 node3, seg2 from 4 on node1 node3",
             "applies Ada",
             "tells the client of Cleo: applied at 5",
-            "node2: role=LEADER leader=node2 commitIndex=4 s1=1..5",
-            "node1: role=FOLLOWER leader=node3 commitIndex=4 s1=1..4,sealed s2=4..5",
-            "node3: role=LEADER leader=node3 commitIndex=5 s1=1..3,sealed s2=4..5",
-            "node2 < node1  Refused, s1 is sealed",
+            "node2: role=LEADER leader=node2 commitIndex=4 seg1=1..5",
+            "node1: role=FOLLOWER leader=node3 commitIndex=4 seg1=1..4,sealed seg2=4..5",
+            "node3: role=LEADER leader=node3 commitIndex=5 seg1=1..3,sealed seg2=4..5",
+            "node2 < node1  Refused, seg1 is sealed",
             "tells the client of Bob: LeadershipLost");
   }
 
@@ -119,7 +119,7 @@ class Chapter16Test {
   void nodeThatReachesNoOtherReplicaLeavesItsOwnOpen() {
     String attempt = "drop node2 > *; timeout node3; deliver node3 <> raft; drop node3 > *; state";
     assertThat(play(SEGMENT_A + attempt))
-        .contains("node3: role=CANDIDATE leader=node2 commitIndex=3 s1=1..3");
+        .contains("node3: role=CANDIDATE leader=node2 commitIndex=3 seg1=1..3");
   }
 
   @Test
@@ -132,10 +132,10 @@ class Chapter16Test {
         """;
     assertThat(play(SEGMENT_A + both))
         .containsSubsequence(
-            "raft < node3  Replace the chain s1 by s1 s2",
-            "raft < node1  Replace the chain s1 by s1 s3",
-            "> node1  Refused, the chain is s1 s2",
-            "leads with s2 from record 4");
+            "raft < node3  Replace the chain seg1 by seg1 seg2",
+            "raft < node1  Replace the chain seg1 by seg1 seg3",
+            "> node1  Refused, the chain is seg1 seg2",
+            "leads with seg2 from record 4");
   }
 
   @Test
@@ -143,10 +143,10 @@ class Chapter16Test {
     String takeover = "open node1 node2; append node1 Cleo; deliver all";
     assertThat(play(SEGMENT_A + UNFINISHED_SEAL + takeover))
         .containsSubsequence(
-            "node2: role=LEADER leader=node2 commitIndex=4 s1=1..5",
-            "node1: role=FOLLOWER leader=node2 commitIndex=3 s1=1..4,sealed",
-            "node3: role=CANDIDATE leader=node2 commitIndex=3 s1=1..3,sealed",
-            "raft: leader=node2 chain=s1 from 1 on node1 node2 node3",
+            "node2: role=LEADER leader=node2 commitIndex=4 seg1=1..5",
+            "node1: role=FOLLOWER leader=node2 commitIndex=3 seg1=1..4,sealed",
+            "node3: role=CANDIDATE leader=node2 commitIndex=3 seg1=1..3,sealed",
+            "raft: leader=node2 chain=seg1 from 1 on node1 node2 node3",
             "tells the client of Cleo: applied at 6");
   }
 
@@ -236,8 +236,8 @@ class Chapter16Test {
     String takeover = "deliver node2 > node1; drop node1 > *; open node3 node1; state";
     assertThat(play(SEGMENT_A + takeover))
         .contains(
-            "node2: role=LEADER leader=node2 commitIndex=4 s1=1..5",
-            "node3: role=LEADER leader=node3 commitIndex=5 s1=1..3,sealed s2=5");
+            "node2: role=LEADER leader=node2 commitIndex=4 seg1=1..5",
+            "node3: role=LEADER leader=node3 commitIndex=5 seg1=1..3,sealed seg2=5");
   }
 
   @Test
@@ -249,10 +249,10 @@ class Chapter16Test {
         """;
     assertThat(play(SEGMENT_A + takeover))
         .containsSubsequence(
-            "writes s1: sealed at 5",
-            "writes s1: sealed at 3",
-            "writes s2: 5 (Bob)",
-            "leads with s2 from record 5");
+            "writes seg1: sealed (tail 6)",
+            "writes seg1: sealed (tail 4)",
+            "writes seg2: 5 (Bob)",
+            "leads with seg2 from record 5");
   }
 
   /** Runs commands, which semicolons or line breaks separate, and returns their trace. */

@@ -8,8 +8,8 @@ import io.raftlessons.wire.Store;
 import io.raftlessons.wire.Stored;
 
 /**
- * Formats the messages about the log of a partition (lesson 5). A message has the exclusive end of
- * a range of records, but its text names the last record of the range.
+ * Formats the messages about the log of a partition (lesson 5). A tail and a commit are the LSN
+ * after a record, as in the code. A range names its first and its last record.
  */
 public final class SegmentMessageText {
   /** The participant of a script that stands for the Raft group with the chain. */
@@ -27,12 +27,12 @@ public final class SegmentMessageText {
   }
 
   /**
-   * Returns the name of a segment in a trace. Scripts number the segments, so their names are s1,
-   * s2 and so on. Of a random id, only the first digits are shown.
+   * Returns the name of a segment in a trace. Scripts number the segments, so their names are seg1,
+   * seg2 and so on. Of a random id, only the first digits are shown.
    */
   public static String name(String segment) {
     return segment.matches("0{12}[0-9a-f]{4}")
-        ? "s" + Integer.parseInt(segment, 16)
+        ? "seg" + Integer.parseInt(segment, 16)
         : segment.substring(0, Math.min(SHORT_ID, segment.length()));
   }
 
@@ -94,7 +94,7 @@ public final class SegmentMessageText {
         count == 0
             ? segment + " without records"
             : range(store.getFirst(), count) + " of " + segment;
-    return "Store " + what + " (commit " + (store.getCommit() - 1) + ")";
+    return "Store " + what + " (commit " + store.getCommit() + ")";
   }
 
   private static String stored(Stored stored, String segment) {
@@ -102,8 +102,9 @@ public final class SegmentMessageText {
       case OPEN ->
           "Stored "
               + segment
-              + " up to "
-              + (stored.getTail() - 1)
+              + " (tail "
+              + stored.getTail()
+              + ")"
               + (stored.getGap() ? ", and records are missing" : "");
       case SEALED -> "Refused, " + segment + " is sealed";
       case UNKNOWN, UNRECOGNIZED -> "Refused, no copy of " + segment;
@@ -114,10 +115,10 @@ public final class SegmentMessageText {
     return sealed.getSealed()
         ? "Sealed "
             + segment
-            + " at "
-            + (sealed.getTail() - 1)
-            + " (commit "
-            + (sealed.getCommit() - 1)
+            + " (tail "
+            + sealed.getTail()
+            + ", commit "
+            + sealed.getCommit()
             + ")"
         : "Refused, " + segment + " still hears its writer";
   }

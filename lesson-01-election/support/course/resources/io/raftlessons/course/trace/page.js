@@ -7,7 +7,7 @@ function left(state, before) {
   for (const n of NODES) {
     const s = state[n] || {}, b = before[n] || {}, c = f => s[f] !== b[f] ? ' class="chg"' : '';
     out += `<tr><th scope="row">${esc(n)}</th>` + (s.role ? `<td class="role${s.role !== b.role ? ' chg' : ''}" style="color:var(--t${s.currentTerm % 8})">${roles[s.role] || esc(s.role)}<td${c('currentTerm')}>${esc(s.currentTerm)}<td${c('votedFor')}>${esc(s.votedFor)}<td${c('leader')}>${esc(s.leader)}` : '<td colspan="4" class="soft">down') + '</tr>';
-    const copies = Object.keys(s).filter(f => /^s\d+$/.test(f));
+    const copies = Object.keys(s).filter(f => /^seg\d+$/.test(f));
     const extra = ['votes', 'preVotes', 'configuration', 'snapshot', 'chain', ...copies].filter(f => s[f]).map(f => `<span${c(f)}>${f} ${esc(s[f].replace(/^\d+:(?=\[)/, ''))}</span>`).join(' · ');
     if (extra) out += `<tr><td><td colspan="4" class="soft" style="border-top:0">${extra}</tr>`;
   }

@@ -63,13 +63,14 @@ final class NodeWords {
         held);
   }
 
-  /** Returns what a write changes, such as "writes s1: 2 (x)". */
+  /** Returns what a write changes, such as "writes seg1: 2 (x)". */
   static String write(CopyChange change, LogServer copies) {
     String what =
         switch (change.getKindCase()) {
           case BEGIN -> "begins at record " + change.getBegin().getBase();
           case APPEND -> records(change.getAppend());
-          case SEAL -> "sealed at " + (copies.copy(change.getSegment()).orElseThrow().tail() - 1);
+          case SEAL ->
+              "sealed (tail " + copies.copy(change.getSegment()).orElseThrow().tail() + ")";
           case DELETE -> "deleted";
           case TRIM, KIND_NOT_SET -> throw new IllegalArgumentException("unexpected " + change);
         };

@@ -143,7 +143,7 @@ final class PartitionNode implements PartitionLog.Listener {
 
   private long nextSegment() {
     long number = shared.nextSegment();
-    done.add("opens s" + number);
+    done.add("opens seg" + number);
     return number;
   }
 

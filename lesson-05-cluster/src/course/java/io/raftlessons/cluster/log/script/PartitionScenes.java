@@ -29,7 +29,7 @@ final class PartitionScenes {
   }
 
   private static boolean hasSealed(Situation situation, String id) {
-    return situation.server(id).field("s1").endsWith(",sealed");
+    return situation.server(id).field("seg1").endsWith(",sealed");
   }
 
   /** Returns the command that delivers all messages, or another one if none is in flight. */
@@ -41,7 +41,7 @@ final class PartitionScenes {
       List.of(
           new Scene.Step(
               """
-              a leads this partition. It writes the segment **s1**, which has copies on a, b and c. \
+              a leads this partition. It writes the segment **seg1**, which has copies on a, b and c. \
               A record is committed when two copies have it.
 
               Cut the leader off: at **a**, click **Cut off from all**.""",
@@ -51,16 +51,16 @@ final class PartitionScenes {
           new Scene.Step(
               "A client writes: at **a**, click **Append record x1**.",
               situation -> "append a x1",
-              situation -> situation.server("a").field("s1").equals("1..2"),
+              situation -> situation.server("a").field("seg1").equals("1..2"),
               """
-              x1 is record 2 of s1, but only on the disk of a. The client has to wait for a second \
+              x1 is record 2 of seg1, but only on the disk of a. The client has to wait for a second \
               copy."""),
           new Scene.Step(
               "b hears no leader. At **b**, click **Let its timer expire**.",
               situation -> "timeout b",
               situation -> leadsOrOpens(situation, "b"),
               """
-              b wants to lead with a segment of its own, **s2**. First it asks Raft which segments \
+              b wants to lead with a segment of its own, **seg2**. First it asks Raft which segments \
               there are."""),
           new Scene.Step(
               """
@@ -69,15 +69,15 @@ final class PartitionScenes {
               situation -> deliverOr(situation, "timeout b"),
               situation -> situation.server("b").leads(),
               """
-              b and c have **sealed** their copies of s1: they accept no more records. a needs two \
+              b and c have **sealed** their copies of seg1: they accept no more records. a needs two \
               open copies, and has only its own.
 
-              Then b has stored s2 on two disks, and Raft has put it into the list of segments, the \
+              Then b has stored seg2 on two disks, and Raft has put it into the list of segments, the \
               **chain**. So b leads."""),
           new Scene.Step(
               "Another client writes to the new leader: at **b**, click **Append record x2**.",
               situation -> "append b x2",
-              situation -> situation.server("b").field("s2").equals("1..2"),
+              situation -> situation.server("b").field("seg2").equals("1..2"),
               "x2 is record 2, too. Which one counts?"),
           new Scene.Step(
               """
@@ -90,7 +90,7 @@ final class PartitionScenes {
                       && !leadsOrOpens(situation, "a")
                       && situation.server("b").field("commitIndex").equals("2"),
               """
-              a has told its client that x1 may be lost, and has deleted its copy of s1. Record 2 is \
+              a has told its client that x1 may be lost, and has deleted its copy of seg1. Record 2 is \
               x2."""));
 
   private static final String ISOLATED_LEADER_END =
@@ -104,18 +104,18 @@ final class PartitionScenes {
       List.of(
           new Scene.Step(
               """
-              a has led with the segment **s1**, and has crashed. At **b**, click **Let its timer \
+              a has led with the segment **seg1**, and has crashed. At **b**, click **Let its timer \
               expire**.""",
               situation -> "timeout b",
               situation -> leadsOrOpens(situation, "b"),
-              "b wants to lead with the segment **s2**."),
+              "b wants to lead with the segment **seg2**."),
           new Scene.Step(
               """
               Deliver the messages of b, c and raft one by one, until b and c have **sealed** their \
-              copies of s1.""",
+              copies of seg1.""",
               PartitionScenes::nextOfSealing,
               situation -> hasSealed(situation, "b") && hasSealed(situation, "c"),
-              "No server can write to s1 any more, and there is no other segment yet."),
+              "No server can write to seg1 any more, and there is no other segment yet."),
           new Scene.Step(
               "This is a bad moment to fail. At **b**, click **Crash**.",
               situation -> "crash b",
@@ -125,7 +125,7 @@ final class PartitionScenes {
               "Click **Restart** at **b**. Then let the timer of **c** expire.",
               situation -> situation.server("b").down() ? "restart b" : "timeout c",
               situation -> leadsOrOpens(situation, "c"),
-              "c does not wait. It begins from the start, with the segment **s3**."),
+              "c does not wait. It begins from the start, with the segment **seg3**."),
           new Scene.Step(
               """
               Click **Deliver all**. If c does not lead then, let its timer expire, and deliver all \

@@ -63,6 +63,7 @@ class PartitionScriptsTest extends ScriptSuite {
   @Test
   void sealedSegment() throws IOException {
     replay("sealed-segment");
+    replay("two-openers");
   }
 
   @Points(value = 4, section = Section.SCENARIOS)
@@ -88,10 +89,10 @@ class PartitionScriptsTest extends ScriptSuite {
   void recordIsAcknowledgedWhenASlowDiskHasWrittenIt() {
     assertThat(play("cluster a b", "lead a", "slow b", "append a x", "deliver a > b", "sync b"))
         .containsSubsequence(
-            "b < a  Store 1 of s1 (commit 0)",
-            "  writes s1: 1 (x)",
+            "b < a  Store 1 of seg1 (commit 1)",
+            "  writes seg1: 1 (x)",
             "b: sync",
-            "  > a  Stored s1 up to 1");
+            "  > a  Stored seg1 (tail 2)");
   }
 
   @Test
@@ -106,13 +107,13 @@ class PartitionScriptsTest extends ScriptSuite {
                 "crash b",
                 "restart b",
                 "state b"))
-        .endsWith("b: role=FOLLOWER leader=- commitIndex=0 s1=empty");
+        .endsWith("b: role=FOLLOWER leader=- commitIndex=0 seg1=empty");
   }
 
   @Test
   void leadershipCanBeTransferred() {
     assertThat(play("cluster a b c", "lead a", "transfer b c", "transfer a c", "deliver all"))
         .contains("  tells the operator who wants to transfer to c: NotLeader")
-        .contains("  leads with s2 from record 1");
+        .contains("  leads with seg2 from record 1");
   }
 }
