@@ -38,6 +38,10 @@ final class DifferenceWords {
       if (!should.isEmpty()) {
         return server + " should " + change(should) + ", but it does not";
       }
+      has.keySet().removeAll(fields(expected).keySet());
+      if (!has.isEmpty()) {
+        return server + " should not " + change(has) + " at this point, but it does";
+      }
     }
     return expected.isEmpty()
         ? server + " should not " + action(happened) + " at this point, but it does"

@@ -146,12 +146,16 @@ final class TraceDifference {
   String sentence() {
     String missing = isMissing ? expected.get(firstExpected) : "";
     String extra = isExtra ? happened.get(firstHappened).text() : "";
-    if (isMissing && isExtra && !head(missing).equals(head(extra))) {
+    if (extra.startsWith(" ") && !missing.startsWith(" ")) {
+      missing = ""; // the missing line begins a later step
+    } else if (isMissing && isExtra && !head(missing).equals(head(extra))) {
       extra = ""; // the unexpected line belongs to another step
     }
-    List<String> trace = isMissing ? expected : texts(happened);
+    List<String> trace = missing.isEmpty() ? texts(happened) : expected;
     return DifferenceWords.sentence(
-        trace.get(stepOf(trace, isMissing ? firstExpected : firstHappened)), missing, extra);
+        trace.get(stepOf(trace, missing.isEmpty() ? firstHappened : firstExpected)),
+        missing,
+        extra);
   }
 
   /** Returns the part of a line before its fields, or an empty string for an indented line. */

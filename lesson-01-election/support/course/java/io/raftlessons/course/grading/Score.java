@@ -74,7 +74,8 @@ public record Score(
     lines.sort(
         Comparator.comparing((Line line) -> line.test().section())
             .thenComparing(line -> ExerciseId.of(line.test().exercise()))
-            .thenComparing(line -> HarmlessFailure.isIn(line.grade().why())));
+            .thenComparing(line -> HarmlessFailure.isIn(line.grade().why()))
+            .thenComparing(line -> HarmlessFailure.isOfSetUp(line.grade().why())));
     return lines;
   }
 

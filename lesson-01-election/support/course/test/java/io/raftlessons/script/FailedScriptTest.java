@@ -81,6 +81,24 @@ class FailedScriptTest {
         "on disk");
   }
 
+  @Test
+  void extraFieldIsReportedInsteadOfTheFieldsThatAgree() {
+    assertThat(DifferenceWords.sentence("b < a  AppendEntries", "  leader=a", "  leader=a log=[]"))
+        .isEqualTo("b should not change log to [] at this point, but it does");
+  }
+
+  @Test
+  void extraActionIsReportedBeforeTheStateThatItCauses() {
+    assertFirstDifference(
+        "deliver a > b\nstate b\n",
+        """
+        b < a  RequestVote term=1
+        b: role=FOLLOWER currentTerm=0 votedFor=- leader=-
+        """,
+        "b should not change currentTerm to 1 and votedFor to a at this point, but it does",
+        "votes for a");
+  }
+
   /**
    * The script stops at a command that finds no message. The lack of this message is only a
    * consequence of the earlier difference.

@@ -164,6 +164,22 @@ class ScoreTest {
     assertThat(score.limit()).contains("at most 95 points while RV-2 is broken");
   }
 
+  @Test
+  void failedSetUpIsReportedLastAndCountsAsNeitherHarmlessNorDangerous() throws IOException {
+    GradedTest vote = ofRule("RV-2", 1, Section.RULES);
+    GradedTest count = ofRule("CAN-2", 2, Section.RULES);
+    GradedTest rest = ofRule("FOL-2", 97, Section.RULES);
+    String setUp = catchThrowable(() -> HarmlessFailure.throwIfSetUpFailed(true, "x")).getMessage();
+    String cautious = catchThrowable(() -> HarmlessFailure.throwIf(true, "y")).getMessage();
+    List<Grade> grades = List.of(failed(vote, setUp), failed(count, cautious), passed(rest));
+
+    Score score = Score.of(LESSON, "yours", List.of(vote, count, rest), grades);
+
+    assertThat(setUp).doesNotContain("does not endanger data");
+    assertThat(score.points()).isEqualTo(90);
+    assertThat(score.lines()).extracting(Score.Line::test).endsWith(count, vote);
+  }
+
   /** A mistake in any exercise can fail an exploration, whichever rule the exploration names. */
   @Test
   void limitAfterAFailedExplorationNamesNoRule() throws IOException {
