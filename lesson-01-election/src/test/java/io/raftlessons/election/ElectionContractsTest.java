@@ -5,10 +5,12 @@ import static io.raftlessons.core.CoreFixture.T;
 import static io.raftlessons.core.CoreFixture.heartbeat;
 import static io.raftlessons.core.CoreFixture.heartbeatReply;
 import static io.raftlessons.core.CoreFixture.preVote;
+import static io.raftlessons.core.CoreFixture.preVoteGranted;
 import static io.raftlessons.core.CoreFixture.preVoteReply;
 import static io.raftlessons.core.CoreFixture.requestVote;
 import static io.raftlessons.core.CoreFixture.vote;
 import static io.raftlessons.course.Expectations.expect;
+import static io.raftlessons.course.Expectations.expectAtLeast;
 import static io.raftlessons.election.ElectionFixture.group;
 import static io.raftlessons.election.ElectionFixture.started;
 
@@ -16,6 +18,7 @@ import io.raftlessons.core.Effect.SendNow;
 import io.raftlessons.core.Role;
 import io.raftlessons.course.Bugs;
 import io.raftlessons.course.Exercise;
+import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
 import io.raftlessons.wire.Envelope;
@@ -36,6 +39,12 @@ class ElectionContractsTest {
     follower.pass(100 * MS).receive(heartbeat("s2", 1));
     expect(
         "Follower s1 has drawn a random timeout, and then heard its leader.",
+        "The time until its timer expires, in nanoseconds,",
+        follower.timer(),
+        timeout);
+    follower.receive(vote("s3", 2, false));
+    expectAtLeast(
+        "Follower s1 has just heard its leader, and then learned of a higher term.",
         "The time until its timer expires, in nanoseconds,",
         follower.timer(),
         timeout);
@@ -65,6 +74,14 @@ class ElectionContractsTest {
           server.core.votedFor(),
           "");
     }
+
+    ElectionFixture longer = group(3).stored(3, "").log(3, 3).start().passMinimumTimeout();
+    longer.receive(requestVote("s2", 4, 3, 2));
+    expect(
+        "The log of s1 ends at 3:3 (index:term). s2 asked for a vote with a log that ends at 2:3.",
+        "The vote of s1",
+        longer.core.votedFor(),
+        "");
   }
 
   @Points(1)
@@ -83,6 +100,13 @@ class ElectionContractsTest {
             .filter(send -> send.envelope().getRequestVoteReply().getGranted())
             .count(),
         0);
+
+    ElectionFixture restarted = group(3).stored(1, "s2").start().passMinimumTimeout();
+    restarted.receive(requestVote("s2", 1));
+    HarmlessFailure.throwIf(
+        !restarted.granted(),
+        "s1 voted for s2 and restarted. s2 asked again.\n"
+            + "s1 refused, but should repeat its vote. Compare ids by equals, not by ==.");
   }
 
   @Points(1)
@@ -94,13 +118,25 @@ class ElectionContractsTest {
     ElectionFixture server = started(3);
     server.becomeCandidate();
     server.wakeUp();
+    HarmlessFailure.throwIfSetUpFailed(
+        server.core.role() != Role.FOLLOWER,
+        "The timer of candidate s1 expired. It should ask for pre-votes as a follower.");
     server.persist();
-    server.receive(vote("s3", 1, true));
-    expect(
-        "The timer of candidate s1 expired, so it asks for pre-votes as a follower. Then its own vote reached the disk, and the vote of s3 arrived.",
-        "The role of s1",
-        server.core.role(),
-        Role.FOLLOWER);
+    assertLateVoteIsIgnored(
+        server, "The timer of candidate s1 expired, so it asks for pre-votes as a follower.");
+    assertLateVoteIsIgnored(started(3).becomeLeader(), "s1 has won with the vote of s2.");
+  }
+
+  private static void assertLateVoteIsIgnored(ElectionFixture server, String past) {
+    String situation = past + " Then the vote of s3 arrived.";
+    Role before = server.core.role();
+    try {
+      server.receive(vote("s3", 1, true));
+    } catch (IllegalStateException e) {
+      throw new AssertionError(
+          situation + "\ns1 should ignore the vote, but stopped: " + e.getMessage(), e);
+    }
+    expect(situation, "The role of s1", server.core.role(), before);
   }
 
   @Points(1)
@@ -140,6 +176,12 @@ class ElectionContractsTest {
         "The field granted of the answer",
         server.grantedPreVote(),
         false);
+    server.receive(preVote("s3", 4, 3, 2));
+    expect(
+        "The log of s1 ends at 3:3 (index:term). s3 asked for a pre-vote with a log that ends at 2:3.",
+        "The field granted of the answer",
+        server.grantedPreVote(),
+        false);
   }
 
   @Points(1)
@@ -159,6 +201,22 @@ class ElectionContractsTest {
         "The role of s1",
         server.core.role(),
         Role.FOLLOWER);
+
+    ElectionFixture four = group(4).stored(4, "").start();
+    four.wakeUp();
+    Envelope question = four.sent(BodyCase.PRE_VOTE).get(0);
+    four.receive(preVoteReply("s2", 4, false, question.getPreVote().getRound()));
+    four.receive(preVoteGranted("s3", question));
+    expect(
+        "s1 is one of four voters. s2 refused its pre-vote, and s3 granted it.",
+        "The role of s1",
+        four.core.role(),
+        Role.FOLLOWER);
+    four.receive(preVoteGranted("s4", question));
+    HarmlessFailure.throwIf(
+        four.core.role() != Role.CANDIDATE,
+        "s1 is one of four voters. s2 refused its pre-vote, and then s3 and s4 granted it.\n"
+            + "s1 did not start an election, but should.");
   }
 
   @Points(1)

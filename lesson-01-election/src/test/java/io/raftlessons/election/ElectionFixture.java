@@ -13,7 +13,6 @@ import io.raftlessons.core.ChangingElectorate;
 import io.raftlessons.core.CoreFixture;
 import io.raftlessons.core.Effect.SaveHardState;
 import io.raftlessons.core.Effects;
-import io.raftlessons.core.Electorate;
 import io.raftlessons.core.Gate;
 import io.raftlessons.core.LogView;
 import io.raftlessons.core.RaftConfig;
@@ -98,6 +97,7 @@ final class ElectionFixture {
   private record Log(long lastTerm, long lastIndex) implements LogView {}
 
   final RaftCore core;
+  final ChangingElectorate electorate;
   long now = 10_000 * MS;
   Effects effects;
   private final Election election;
@@ -115,7 +115,7 @@ final class ElectionFixture {
   private ElectionFixture(Setup setup) {
     RaftConfig config =
         RaftConfig.builder("s1").preVote(setup.preVote).checkQuorum(setup.checkQuorum).build();
-    Electorate electorate = setup.electorate;
+    electorate = setup.electorate;
     peers = servers(setup.servers).subList(1, setup.servers);
     election =
         FACTORY.create(config, setup.log, electorate, setup.gate, new SplittableRandom(setup.seed));
@@ -203,7 +203,7 @@ final class ElectionFixture {
         receive(preVoteGranted(request.getTo(), request));
       }
     }
-    HarmlessFailure.throwIf(
+    HarmlessFailure.throwIfSetUpFailed(
         core.role() == Role.FOLLOWER,
         "The election timer has expired, and all pre-votes are granted. The server must become a candidate.");
     expect(
@@ -222,7 +222,9 @@ final class ElectionFixture {
         receive(vote(peer, core.currentTerm(), true));
       }
     }
-    expect("s1 campaigned and got all votes.", "Its role", core.role(), Role.LEADER);
+    HarmlessFailure.throwIfSetUpFailed(
+        core.role() != Role.LEADER,
+        "s1 campaigned and got all votes. It is " + core.role() + ", but should be LEADER.");
     return this;
   }
 

@@ -8,6 +8,7 @@ import static io.raftlessons.core.CoreFixture.heartbeat;
 import static io.raftlessons.core.CoreFixture.kinds;
 import static io.raftlessons.core.CoreFixture.preVote;
 import static io.raftlessons.core.CoreFixture.sent;
+import static io.raftlessons.core.CoreFixture.servers;
 import static io.raftlessons.core.CoreFixture.vote;
 import static io.raftlessons.course.Expectations.expect;
 import static io.raftlessons.election.ElectionFixture.group;
@@ -16,6 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.core.Effect.RoleChanged;
 import io.raftlessons.core.Effect.SaveHardState;
+import io.raftlessons.core.Effect.SendNow;
 import io.raftlessons.core.Effects;
 import io.raftlessons.core.Gate;
 import io.raftlessons.core.Role;
@@ -123,6 +125,12 @@ class ElectionTest {
             request.getRequestVote().getLeadershipTransfer(),
             false);
       }
+
+      expect(
+          "The leader asked s1 to take over, and the vote of s1 is not on disk yet.",
+          "The number of requests that s1 sent before the sync",
+          started(3).campaign(true).of(SendNow.class).size(),
+          0);
     }
 
     @Points(1)
@@ -131,17 +139,25 @@ class ElectionTest {
     @Bugs({"E23", "E25"})
     @Test
     void candidateAsksOnlyVotersAndRestartsItsTimer() {
-      ElectionFixture server = group(3).nonvoter("s4").start().passMinimumTimeout();
-      server.campaign(false);
+      for (int voters = 2; voters <= 4; voters++) {
+        assertCampaign(voters, false);
+        assertCampaign(voters, true);
+      }
+    }
+
+    private static void assertCampaign(int voters, boolean transfer) {
+      ElectionFixture server = group(voters).nonvoter("n1").start().passMinimumTimeout();
+      server.campaign(transfer);
+      String situation = "s1 became a candidate" + (transfer ? " in a transfer." : ".");
       expect(
-          "s1 became a candidate. s2 and s3 are voters, and s4 is not.",
+          situation + " The voters are " + servers(voters) + ", and n1 has no vote.",
           "The list of servers that got a RequestVote",
           server.sent(BodyCase.REQUEST_VOTE).stream().map(Envelope::getTo).toList(),
-          List.of("s2", "s3"));
+          servers(voters).subList(1, voters));
       assertThat(server.timer())
           .withFailMessage(
-              "s1 became a candidate. Its timer expires in %s ms, but should restart with 150 to 300 ms.",
-              server.timer() / 1_000_000)
+              "%s Its timer expires in %s ms, but should restart with 150 to 300 ms.",
+              situation, server.timer() / MS)
           .isBetween(T, 2 * T - 1);
     }
 
@@ -333,6 +349,14 @@ class ElectionTest {
     @Bugs({"B25-own-vote", "E26"})
     @Test
     void ownVoteCountsOnlyWhenItIsOnDisk() {
+      ElectionFixture withNonvoter = group(1).nonvoter("n1").start();
+      withNonvoter.campaign(false);
+      expect(
+          "s1 is the only voter of two members, and its own vote is not on disk yet.",
+          "The role of s1",
+          withNonvoter.core.role(),
+          Role.CANDIDATE);
+
       ElectionFixture alone = group(1).stored(3, "").start();
       alone.campaign(false);
       expect(

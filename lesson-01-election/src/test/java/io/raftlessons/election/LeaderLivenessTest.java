@@ -19,10 +19,12 @@ import io.raftlessons.core.Effect.SaveHardState;
 import io.raftlessons.core.Role;
 import io.raftlessons.course.Bugs;
 import io.raftlessons.course.Exercise;
+import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
 import io.raftlessons.wire.Envelope;
 import io.raftlessons.wire.Envelope.BodyCase;
+import io.raftlessons.wire.RequestVote;
 import java.util.List;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -96,26 +98,54 @@ class LeaderLivenessTest {
           "The role of s1",
           alone.core.role(),
           Role.LEADER);
+
+      assertStays(started(1).becomeLeader());
+      assertStays(started(2).becomeLeader(), "s2");
+      assertStays(started(4).becomeLeader(), "s2", "s4");
+      assertStays(group(3).nonvoter("n1").start().becomeLeader(), "s3");
     }
 
-    /** Only members of the group count for the quorum. */
+    /** Only voters count for the quorum, and half of them are not enough. */
     @Points(1)
     @Exercise({"1.8", "1.4"})
     @Rule("UN-3")
     @Bugs("B23")
     @Test
     void repliesOfAMinorityAndOfNonMembersDoNotKeepALeader() {
-      ElectionFixture server = started(5).becomeLeader();
+      assertStepsDown(started(5).becomeLeader(), "s2", "stranger");
+      assertStepsDown(started(4).becomeLeader(), "s2");
+      assertStepsDown(started(2).becomeLeader());
+      assertStepsDown(group(2).nonvoter("n1").start().becomeLeader(), "n1");
+      ElectionFixture demoted = started(4).becomeLeader();
+      demoted.electorate.nonvoter("s1");
+      assertStepsDown(demoted, "s2");
+    }
+
+    private static void assertStays(ElectionFixture leader, String... heard) {
+      String situation = hearOnly(leader, heard);
+      HarmlessFailure.throwIf(
+          leader.core.role() != Role.LEADER,
+          situation + "\nIt stepped down, but should stay, because it has a quorum.");
+    }
+
+    private static void assertStepsDown(ElectionFixture leader, String... heard) {
+      String situation = hearOnly(leader, heard);
+      expect(situation, "The role of s1", leader.core.role(), Role.FOLLOWER);
+    }
+
+    /** Lets only some servers answer for three timeouts, and returns that situation in words. */
+    private static String hearOnly(ElectionFixture leader, String... heard) {
       for (int i = 0; i < 6; i++) {
-        server.run(T / 2);
-        server.receive(heartbeatReply("s2", 1));
-        server.receive(heartbeatReply("stranger", 1));
+        leader.run(T / 2);
+        for (String id : heard) {
+          leader.receive(heartbeatReply(id, 1));
+        }
       }
-      expect(
-          "s1 led five servers. For three timeouts it heard only s2 and a nonmember.",
-          "The role of s1",
-          server.core.role(),
-          Role.FOLLOWER);
+      return "The members are %s, of which %s vote.\nFor three timeouts, leader s1 heard %s."
+          .formatted(
+              leader.electorate.members(),
+              leader.electorate.members().stream().filter(leader.electorate::votes).toList(),
+              heard.length == 0 ? "nobody" : "only " + String.join(" and ", heard));
     }
 
     @Test
@@ -289,16 +319,21 @@ class LeaderLivenessTest {
     @Bugs("E24")
     @Test
     void campaignByTransferSkipsThePreVoteAndMarksItsRequests() {
-      ElectionFixture server = started(3);
+      ElectionFixture server = group(3).stored(3, "").log(3, 17).start();
       server.receive(heartbeat("s2", 4));
 
       server.campaign(true);
 
       expect(
           "The leader of term 4 asked s1 to campaign.",
-          "The state of s1",
-          server.core.describe(),
-          "role=CANDIDATE currentTerm=5 votedFor=s1 leader=-");
+          "The role of s1",
+          server.core.role(),
+          Role.CANDIDATE);
+      expect(
+          "The leader of term 4 asked s1 to campaign.",
+          "The term of s1",
+          server.core.currentTerm(),
+          5);
       expect(
           "The leader of term 4 asked s1 to campaign.",
           "The leadershipTransfer flag in its two requests",
@@ -306,6 +341,10 @@ class LeaderLivenessTest {
               .map(m -> m.getRequestVote().getLeadershipTransfer())
               .toList(),
           List.of(true, true));
+      RequestVote request = server.sent(BodyCase.REQUEST_VOTE).get(0).getRequestVote();
+      String situation = "s1 campaigns in a transfer. Its log ends at index 17 in term 3.";
+      expect(situation, "The lastLogIndex of the request", request.getLastLogIndex(), 17);
+      expect(situation, "The lastLogTerm of the request", request.getLastLogTerm(), 3);
     }
 
     /**

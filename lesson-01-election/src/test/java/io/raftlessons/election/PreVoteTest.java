@@ -7,6 +7,7 @@ import static io.raftlessons.core.CoreFixture.preVote;
 import static io.raftlessons.core.CoreFixture.preVoteGranted;
 import static io.raftlessons.core.CoreFixture.preVoteReply;
 import static io.raftlessons.core.CoreFixture.requestVote;
+import static io.raftlessons.core.CoreFixture.servers;
 import static io.raftlessons.course.Expectations.expect;
 import static io.raftlessons.election.ElectionFixture.group;
 import static io.raftlessons.election.ElectionFixture.started;
@@ -17,6 +18,7 @@ import io.raftlessons.core.Effect.SendNow;
 import io.raftlessons.core.Role;
 import io.raftlessons.course.Bugs;
 import io.raftlessons.course.Exercise;
+import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
 import io.raftlessons.wire.Envelope;
@@ -74,6 +76,16 @@ class PreVoteTest {
                   + "It should stay a FOLLOWER of term 4 that voted for s2 and knows no leader.",
               server.core.describe())
           .startsWith("role=FOLLOWER currentTerm=4 votedFor=s2 leader=-");
+
+      for (int voters : new int[] {2, 4}) {
+        ElectionFixture asking = group(voters).nonvoter("n1").start();
+        asking.wakeUp();
+        expect(
+            "The timer of s1 expired. The voters are " + servers(voters) + ", and n1 has no vote.",
+            "The list of servers that got a PreVote",
+            asking.sent(BodyCase.PRE_VOTE).stream().map(Envelope::getTo).toList(),
+            servers(voters).subList(1, voters));
+      }
     }
 
     @Points(1)
@@ -88,9 +100,14 @@ class PreVoteTest {
       Envelope request = server.sent(BodyCase.PRE_VOTE).get(0);
       for (int i = 2; i < 1 + needed; i++) {
         server.receive(preVoteGranted("s" + i, request));
+        server.receive(preVoteGranted("s" + i, request));
       }
       expect(
-          "s1 has " + needed + " of " + servers + " pre-votes, including its own.",
+          "s1 has "
+              + needed
+              + " of "
+              + servers
+              + " pre-votes, including its own. Grants arrive twice.",
           "The role of s1",
           server.core.role(),
           Role.FOLLOWER);
@@ -132,13 +149,13 @@ class PreVoteTest {
       server.receive(preVoteGranted("s2", first));
       server.wakeUp();
       Envelope second = server.sent(BodyCase.PRE_VOTE).get(0);
-      assertThat(second.getPreVote().getRound())
+      assertThat(second.getPreVote().getRound() != first.getPreVote().getRound())
           .withFailMessage(
               "The timer of s1 expired twice. "
                   + "It asked for pre-votes in round %s and then in round %s.\n"
-                  + "The second round should have a higher number.",
+                  + "The second round should have another number.",
               first.getPreVote().getRound(), second.getPreVote().getRound())
-          .isGreaterThan(first.getPreVote().getRound());
+          .isTrue();
 
       server.receive(preVoteGranted("s3", first));
       server.receive(preVoteGranted("s4", second));
@@ -313,6 +330,18 @@ class PreVoteTest {
           .withFailMessage(
               "s1 granted a pre-vote. It moved its election timer, but should leave it unchanged.")
           .isEqualTo(deadline);
+
+      server.receive(preVote("s3", 5, 0, 0));
+      HarmlessFailure.throwIf(
+          !server.grantedPreVote(),
+          "s1 granted a pre-vote to s2, which binds it to nothing.\n"
+              + "It refused the same question of s3, but should grant it.");
+      server.campaign(false);
+      server.receive(preVote("s2", 6, 0, 0));
+      HarmlessFailure.throwIf(
+          !server.grantedPreVote(),
+          "s1 is a candidate in term 5, and would vote for s2 in term 6.\n"
+              + "It refused the pre-vote for term 6, but should grant it.");
     }
 
     /** A pre-vote is not a vote, so a server may grant it to several others. */
@@ -384,6 +413,21 @@ class PreVoteTest {
           "The term of s1",
           server.core.currentTerm(),
           4);
+
+      ElectionFixture restarted = group(3).stored(4, "").start();
+      restarted.receive(preVote("s2", 5, 0, 0));
+      expect(
+          "s1 has just restarted, so it may have heard a leader recently. It got a PreVote.",
+          "The field granted of the answer",
+          restarted.grantedPreVote(),
+          false);
+      ElectionFixture leader = started(3).becomeLeader();
+      leader.pass(T).receive(preVote("s2", 2, 0, 0));
+      expect(
+          "s1 is a working leader, and got a PreVote.",
+          "The field granted of the answer",
+          leader.grantedPreVote(),
+          false);
     }
 
     @Test

@@ -8,6 +8,7 @@ import static io.raftlessons.core.CoreFixture.heartbeat;
 import static io.raftlessons.core.CoreFixture.kinds;
 import static io.raftlessons.core.CoreFixture.preVote;
 import static io.raftlessons.core.CoreFixture.requestVote;
+import static io.raftlessons.core.CoreFixture.requestVoteByTransfer;
 import static io.raftlessons.core.CoreFixture.vote;
 import static io.raftlessons.course.Expectations.expect;
 import static io.raftlessons.election.ElectionFixture.group;
@@ -16,6 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.core.Effect.SaveHardState;
 import io.raftlessons.core.Effect.SendAfterSync;
+import io.raftlessons.core.Effect.SendNow;
 import io.raftlessons.core.LogView;
 import io.raftlessons.course.Bugs;
 import io.raftlessons.course.Exercise;
@@ -48,7 +50,7 @@ class VotingTest {
 
       server.receive(requestVote("s2", 1));
 
-      HarmlessFailure.throwIf(
+      HarmlessFailure.throwIfSetUpFailed(
           !server.granted(),
           "A server without a vote and without a leader refused s2, whose log equals its own. It must grant the vote.");
       assertThat(kinds(server.effects))
@@ -73,6 +75,26 @@ class VotingTest {
           "The term of the reply",
           reply.envelope().getTerm(),
           1);
+
+      ElectionFixture inTransfer = started(3);
+      inTransfer.receive(requestVoteByTransfer("s2", 1));
+      assertNoVoteBeforeTheSync(inTransfer, "s2 asked s1 for a vote with leadershipTransfer.");
+      ElectionFixture inTerm = group(3).stored(4, "").start().passMinimumTimeout();
+      inTerm.receive(requestVote("s2", 4));
+      assertNoVoteBeforeTheSync(inTerm, "s2 asked for a vote in a term that s1 has on disk.");
+    }
+
+    private static void assertNoVoteBeforeTheSync(ElectionFixture server, String situation) {
+      expect(
+          situation,
+          "The number of votes that s1 sent before the sync",
+          server.effects.of(SendNow.class).stream()
+              .filter(send -> send.envelope().getRequestVoteReply().getGranted())
+              .count(),
+          0);
+      if (server.granted()) {
+        expect(situation + " s1 granted it.", "The vote of s1", server.core.votedFor(), "s2");
+      }
     }
 
     /** The term is already on disk, but the vote is not. */
@@ -93,17 +115,11 @@ class VotingTest {
     void secondCandidateOfATermGetsNoVote() {
       ElectionFixture server = started(3).passMinimumTimeout();
       server.receive(requestVote("s2", 1));
-      HarmlessFailure.throwIf(
+      HarmlessFailure.throwIfSetUpFailed(
           !server.granted(),
           "A server without a vote refused s2, whose log equals its own. It must grant the vote.");
 
-      server.receive(requestVote("s3", 1));
-
-      assertThat(server.granted())
-          .withFailMessage(
-              "s1 voted for s2, and s3 asked for a vote in the same term.\n"
-                  + "s1 granted it, but should refuse.")
-          .isFalse();
+      assertNoSecondVote(server, requestVote("s3", 1), "s1 voted for s2.");
       expect(
           "s1 voted for s2, and s3 asked for a vote in the same term.",
           "The vote of s1",
@@ -114,6 +130,30 @@ class VotingTest {
           "The list of saved states",
           server.effects.of(SaveHardState.class),
           List.of());
+
+      assertNoSecondVote(
+          server,
+          requestVoteByTransfer("s3", 1),
+          "s1 voted for s2, and a leader hands over to s3.");
+      assertNoSecondVote(
+          group(3).stored(1, "s2").start().passMinimumTimeout(),
+          requestVote("s3", 1),
+          "s1 voted for s2 and restarted.");
+      ElectionFixture candidate = started(3).passMinimumTimeout();
+      candidate.campaign(false);
+      assertNoSecondVote(candidate, requestVote("s3", 1), "Candidate s1 voted for itself.");
+    }
+
+    private static void assertNoSecondVote(ElectionFixture server, Envelope request, String past) {
+      String situation = past + " Then s3 asked for a vote in the same term.\n";
+      try {
+        server.receive(request);
+      } catch (IllegalStateException e) {
+        throw new AssertionError(situation + "s1 should refuse, but stopped: " + e.getMessage(), e);
+      }
+      assertThat(server.granted())
+          .withFailMessage(situation + "s1 granted it, but should refuse.")
+          .isFalse();
     }
 
     @Test
@@ -179,6 +219,10 @@ class VotingTest {
                   + "Its vote is \"%s\", but should stay \"s1\".",
               server.core.votedFor())
           .isEqualTo("s1");
+      assertNoSecondVote(
+          server.passMinimumTimeout(),
+          requestVote("s3", 1),
+          "s1 voted for itself, stepped down, and no longer hears its leader.");
     }
 
     /**
@@ -233,28 +277,32 @@ class VotingTest {
     @Bugs("E07")
     @Test
     void timeoutIsDrawnAgainAtEveryElection() {
-      ElectionFixture server = started(3);
+      assertNewTimeouts(started(3), "follower");
+      assertNewTimeouts(group(3).preVote(false).start(), "candidate");
+    }
+
+    private static void assertNewTimeouts(ElectionFixture server, String role) {
+      String situation = "The timer of " + role + " s1 expired 50 times.\n";
       TreeSet<Long> timeouts = new TreeSet<>();
       for (int i = 0; i < 50; i++) {
         timeouts.add(server.effects.wakeAt() - server.now);
         server.wakeUp();
+        server.persist();
       }
-      assertThat(timeouts)
+      // Some timeouts are equal if a solution draws whole milliseconds.
+      assertThat(timeouts.size())
           .withFailMessage(
-              "The timer of s1 expired 50 times.\n"
-                  + "It used %s different timeouts, but should draw a new one each time.",
+              situation + "It used %s different timeouts, but should draw a new one each time.",
               timeouts.size())
-          .hasSize(50);
+          .isGreaterThanOrEqualTo(10);
       assertThat(timeouts.last())
           .withFailMessage(
-              "The timer of s1 expired 50 times.\n"
-                  + "Its longest timeout was %s ms, but should be less than 300 ms.",
+              situation + "Its longest timeout was %s ms, but should be less than 300 ms.",
               timeouts.last() / MS)
           .isLessThan(2 * T);
       assertThat(timeouts.first())
           .withFailMessage(
-              "The timer of s1 expired 50 times.\n"
-                  + "Its shortest timeout was %s ms, but should be at least 150 ms.",
+              situation + "Its shortest timeout was %s ms, but should be at least 150 ms.",
               timeouts.first() / MS)
           .isGreaterThanOrEqualTo(T);
     }
@@ -275,6 +323,8 @@ class VotingTest {
       ElectionFixture server = started(3).passMinimumTimeout();
       server.receive(requestVote("s2", 1));
       server.assertTimerRestarted("a granted vote");
+      server.passMinimumTimeout().receive(requestVoteByTransfer("s3", 2));
+      server.assertTimerRestarted("a vote with leadershipTransfer");
     }
 
     @Points(1)
@@ -365,6 +415,7 @@ class VotingTest {
       "1, 4, false",
       "1, 5, false",
       "1, 6, false",
+      "1, 1000000, false",
       "2, 4, false",
       "2, 5, true",
       "2, 6, true",
@@ -416,9 +467,7 @@ class VotingTest {
       ElectionFixture voter = group(3).log(log).stored(3, "").start().passMinimumTimeout();
       log.append(2, 5);
       voter.receive(preVote("s2", 4, 2, 5));
-      HarmlessFailure.throwIf(
-          !voter.grantedPreVote(),
-          "The voter refused a pre-vote, but the log of the candidate equals its own.");
+      boolean grantedForEqualLog = voter.grantedPreVote();
 
       log.append(3, 6);
       voter.receive(preVote("s2", 4, 2, 5));
@@ -441,6 +490,9 @@ class VotingTest {
               "The log of s1 grew to index 7 in term 3, and that of s3 ends at index 6 in term 3.\n"
                   + "s1 granted the vote, but should refuse.")
           .isFalse();
+      HarmlessFailure.throwIf(
+          !grantedForEqualLog,
+          "The voter refused a pre-vote, but the log of the candidate equals its own.");
     }
 
     @Test
