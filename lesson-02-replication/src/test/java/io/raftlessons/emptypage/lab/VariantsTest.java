@@ -132,6 +132,22 @@ class VariantsTest {
   }
 
   @ParameterizedTest
+  @CsvSource({
+    "ELECTION, votes.size() > servers / 2, votes.size() > servers / 2 && votes.size() < servers",
+    "REPLICATION, copies > servers / 2, (copies > servers / 2 || copies == servers - 1)"
+  })
+  void countThatIsWrongOnlyForTwoServersFails(Goal goal, String right, String wrong)
+      throws IOException {
+    List<Variant.Edit> edits = List.of(new Variant.Edit(right, wrong));
+    Variant variant = new Variant(RaftLesson.FIGURE_2, "pair", goal.number(), false, edits);
+    Implementation implementation = variant.load(Variant.compile(List.of(variant)));
+
+    Story story = Checker.check(implementation, goal).story().orElseThrow();
+
+    assertThat(play(implementation, goal, story.script())).contains(story.rule().sentence());
+  }
+
+  @ParameterizedTest
   @MethodSource("sampleOfWrong")
   void knownBugIsToldInAShortStoryThatThePlayRepeats(Variant variant) {
     Implementation implementation = implementation(variant);

@@ -41,6 +41,12 @@ final class Figure2Plans {
     }
   }
 
+  /** Follows a plan that needs no third server, and checks the progress. */
+  void twoServers() {
+    successiveLeaders();
+    walk.calm();
+  }
+
   /** Splits the group again and again. Each seed has its own odds for each fault. */
   private void partitions() {
     double old = random.nextInt(3) * 0.06;
@@ -83,7 +89,7 @@ final class Figure2Plans {
     int current = walk.anyServer();
     for (int terms = 3 + random.nextInt(8); terms > 0; terms--) {
       int leader = walk.oneIn(2) ? previous : walk.anyServer();
-      walk.elect(leader, walk.someServers(size / 2 + 1 + random.nextInt(2)));
+      walk.elect(leader, walk.someServers(Math.min(size, size / 2 + 1 + random.nextInt(2))));
       if (leader != current) {
         previous = current;
         current = leader;

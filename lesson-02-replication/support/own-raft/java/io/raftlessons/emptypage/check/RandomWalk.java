@@ -14,6 +14,9 @@ final class RandomWalk {
   /** The number of walks with a long log. Each costs as much as dozens of others. */
   private static final int LONG_LOGS = 15;
 
+  /** The number of walks with two servers. Before stage 4, they end the walks of new groups. */
+  private static final int PAIRS = 6;
+
   private RandomWalk() {}
 
   static boolean hasLongLog(Goal goal, long seed) {
@@ -53,6 +56,15 @@ final class RandomWalk {
     }
     int[] sizes = goal.hasChanges() ? FIRST_VOTERS : SIZES;
     int number = Math.floorMod(seed, goal.walks());
+    int newGroupsLeft = goal.walksOfNewGroups() - number;
+    if (!goal.hasChanges() && newGroupsLeft > 0 && newGroupsLeft <= PAIRS) {
+      return groupOfSize
+          .apply(2)
+          .run(
+              group ->
+                  new Figure2Plans(new Walk(group, random, 2, Variation.none(group.referee)))
+                      .twoServers());
+    }
     int longLog = longLog(goal, seed);
     int batchWalk = goal == Goal.REPLICATION ? longLog + BatchPlans.WALKS : longLog;
     if (goal == Goal.REPLICATION && batchWalk == -1) {
