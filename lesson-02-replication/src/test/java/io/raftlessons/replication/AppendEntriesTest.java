@@ -3,8 +3,10 @@ package io.raftlessons.replication;
 import static io.raftlessons.core.CoreFixture.actions;
 import static io.raftlessons.core.CoreFixture.kinds;
 import static io.raftlessons.course.Expectations.expect;
+import static io.raftlessons.course.Expectations.expectAtLeast;
 import static io.raftlessons.replication.ReplicationFixture.entry;
 import static io.raftlessons.replication.ReplicationFixture.group;
+import static io.raftlessons.replication.ReplicationFixture.labels;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -17,6 +19,7 @@ import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
 import io.raftlessons.wire.AppendEntriesReply;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -24,6 +27,9 @@ import org.junit.jupiter.api.Test;
 /** Tests the receiver of AppendEntries, in the order of the steps in Figure 2. */
 class AppendEntriesTest {
   private ReplicationFixture f = group(3).term(4).log(1, 1, 2).start();
+
+  /** Descriptions of the cases in which the server was too cautious. A test reports them last. */
+  private final List<String> tooCautious = new ArrayList<>();
 
   private void log(long... terms) {
     assertThat(f.terms())
@@ -33,10 +39,14 @@ class AppendEntriesTest {
         .containsExactly(Arrays.stream(terms).boxed().toArray(Long[]::new));
   }
 
-  private void refused(long prev, long hintIndex, long hintTerm) {
+  private void refused() {
     assertThat(f.reply().getSuccess())
         .withFailMessage("%s\nIt accepted the message, but should refuse it.", f.got())
         .isFalse();
+  }
+
+  private void refused(long prev, long hintIndex, long hintTerm) {
+    refused();
     expect(
         f.got(),
         "Its refusal",
@@ -51,18 +61,32 @@ class AppendEntriesTest {
   }
 
   private void accepted(long prev, long count) {
+    HarmlessFailure.throwIf(
+        !f.reply().getSuccess() && f.effects.of(LogWrite.WriteLog.class).isEmpty(),
+        f.got() + "\nIt refused the message, but should accept it.");
     assertThat(f.reply().getSuccess())
-        .withFailMessage("%s\nIt refused the message, but should accept it.", f.got())
+        .withFailMessage(
+            "%s\nIt changed its log and refused, but should accept the message.", f.got())
         .isTrue();
-    expect(
-        f.got(),
-        "Its acknowledgement",
-        f.reply(),
-        AppendEntriesReply.newBuilder()
-            .setSuccess(true)
-            .setPrevLogIndex(prev)
-            .setCount(count)
-            .build());
+    expect(f.got(), "The prevLogIndex of its answer", f.reply().getPrevLogIndex(), prev);
+    expect(f.got(), "The count of its answer", f.reply().getCount(), count);
+  }
+
+  /** Sends entry 4:3 after 3:1 to a new follower, as in the picture of exercise 2.2. */
+  private void sendEntry4To(long... terms) {
+    f = group(3).term(3).log(terms).start();
+    f.append(3, 3, 1, 0, entry(4, 3));
+  }
+
+  /** Checks the commit index. A follower that commits too little is slow, but loses nothing. */
+  private void commits(long index, String situation) {
+    long commit = f.replication.commitIndex();
+    String sentence =
+        situation + "\nIts commitIndex is " + commit + ", but should be " + index + ".";
+    assertThat(commit > index).withFailMessage(sentence).isFalse();
+    if (commit < index) {
+      tooCautious.add(sentence);
+    }
   }
 
   @Test
@@ -101,8 +125,23 @@ class AppendEntriesTest {
   @Test
   void step2_heartbeatIsRefusedIfThePreviousEntryDiffers() {
     f.append(4, 3, 3, 3);
-    refused(3, 2, 1);
+    refused();
     expect(f.got(), "The commitIndex of s1", f.replication.commitIndex(), 0);
+    if (f.terms().equals(List.of(1L, 1L))) {
+      tooCautious.add(
+          f.got()
+              + "\nIt deleted entry 3, but should change its log only for a message that it accepts.");
+    } else {
+      log(1, 1, 2);
+    }
+
+    sendEntry4To(1);
+    refused();
+    log(1);
+    sendEntry4To(1, 1); // The message has overtaken the one with entry 3.
+    refused();
+    log(1, 1);
+    HarmlessFailure.throwFirstOf(tooCautious);
   }
 
   @Test
@@ -125,9 +164,19 @@ class AppendEntriesTest {
     log(1, 3);
     LogWrite.WriteLog write = f.unsynced.remove();
     expect(f.got(), "The first index that it writes", write.from(), 2);
-    expect(f.got(), "The list of entries that it writes", write.entries(), List.of(entry(2, 3)));
+    expect(f.got(), "The list of entries that it writes", labels(write.entries()), List.of("2:3"));
+    assertThat(write.entries().get(0))
+        .withFailMessage("%s\nIt changed the entry, but should store it as it is.", f.got())
+        .isEqualTo(entry(2, 3));
     expect(
         f.got(), "The list of changes to its log", f.heard, List.of("truncated 2", "appended [2]"));
+
+    sendEntry4To(1, 1, 1, 2, 2);
+    accepted(3, 1);
+    log(1, 1, 1, 3);
+    sendEntry4To(1, 1, 1);
+    accepted(3, 1);
+    log(1, 1, 1, 3);
   }
 
   /** Figure 2, AppendEntries step 3: any entry of a message can be the first that conflicts. */
@@ -138,6 +187,7 @@ class AppendEntriesTest {
   @Test
   void step3_entriesBeforeAConflictAreKept() {
     f.append(4, 0, 0, 0, entry(1, 1), entry(2, 1), entry(3, 4), entry(4, 4));
+    accepted(0, 4);
     assertThat(f.terms())
         .withFailMessage(
             "A follower with the terms [1, 1, 2] received entries 1 to 4 with the terms [1, 1, 4, 4]."
@@ -167,6 +217,19 @@ class AppendEntriesTest {
     f.append(4, 0, 0, 0, entry(1, 1), entry(2, 1));
     accepted(0, 2);
     log(1, 1, 2, 4, 4);
+    // The acknowledgement of entries 4 and 5 still waits for the disk.
+    f.append(4, 3, 2, 0, entry(4, 4));
+    accepted(3, 1);
+    log(1, 1, 2, 4, 4);
+
+    sendEntry4To(1, 1, 1, 3, 3);
+    accepted(3, 1);
+    log(1, 1, 1, 3, 3);
+    // The same message arrives again after its entry was committed.
+    f.append(3, 5, 3, 4);
+    f.append(3, 3, 1, 0, entry(4, 3));
+    accepted(3, 1);
+    log(1, 1, 1, 3, 3);
   }
 
   @Points(1)
@@ -224,20 +287,22 @@ class AppendEntriesTest {
   @Test
   void step5_onlyVerifiedEntriesAreCommitted() {
     f.append(4, 1, 1, 3);
-    HarmlessFailure.throwIf(
-        f.replication.commitIndex() < 1,
-        "A heartbeat with leaderCommit 3 has verified entry 1, but the follower has not committed it.");
-    assertThat(f.replication.commitIndex())
-        .withFailMessage(
-            "s1 has three entries, and got a heartbeat with prevLogIndex 1 and leaderCommit 3.\n"
-                + "Its commitIndex is %s, but should be 1.",
-            f.replication.commitIndex())
-        .isEqualTo(1);
+    commits(1, "s1 has three entries, and got a heartbeat with prevLogIndex 1 and leaderCommit 3.");
     f.append(4, 1, 1, 3, entry(2, 1));
-    HarmlessFailure.throwIf(
-        f.replication.commitIndex() < 2,
-        "A message with leaderCommit 3 contains entry 2, but the follower has not committed it.");
-    expect(f.got(), "The commitIndex of s1", f.replication.commitIndex(), 2);
+    commits(2, f.got());
+    f.append(4, 2, 1, 3, entry(3, 2), entry(4, 4), entry(5, 4));
+    commits(3, f.got());
+
+    long before = f.replication.commitIndex();
+    try {
+      f.append(4, 1, 1, 5);
+    } catch (IllegalArgumentException e) {
+      throw new AssertionError(
+          f.got() + "\nIt called commitUpTo, but should keep its commitIndex.", e);
+    }
+    expectAtLeast(f.got(), "Its commitIndex", f.replication.commitIndex(), before);
+    commits(3, f.got());
+    HarmlessFailure.throwFirstOf(tooCautious);
   }
 
   @Test

@@ -4,8 +4,10 @@ import static io.raftlessons.core.CoreFixture.actions;
 import static io.raftlessons.core.CoreFixture.kinds;
 import static io.raftlessons.core.CoreFixture.servers;
 import static io.raftlessons.course.Expectations.expect;
+import static io.raftlessons.course.Expectations.expectAtMost;
 import static io.raftlessons.replication.ReplicationFixture.entry;
 import static io.raftlessons.replication.ReplicationFixture.group;
+import static io.raftlessons.replication.ReplicationFixture.labels;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -18,18 +20,22 @@ import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
 import io.raftlessons.wire.AppendEntries;
 import io.raftlessons.wire.Entry;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
 /** Tests when a leader counts an entry as committed (Figure 2, Rules for Leaders; §5.3, §5.4.2). */
 class CommitTest {
+  /** Descriptions of the cases in which the server was too cautious. A test reports them last. */
+  private final List<String> tooCautious = new ArrayList<>();
+
   private static long commit(ReplicationFixture f) {
     return f.replication.commitIndex();
   }
 
   /** Checks the commit index. A leader that commits too little is slow, but loses nothing. */
-  private static void assertCommits(ReplicationFixture f, long index, String situation) {
+  private void assertCommits(ReplicationFixture f, long index, String situation) {
     String sentence =
         String.format(
             Locale.ROOT,
@@ -37,8 +43,50 @@ class CommitTest {
             situation,
             commit(f),
             index);
-    HarmlessFailure.throwIf(commit(f) < index, sentence);
-    assertThat(commit(f)).withFailMessage(sentence).isEqualTo(index);
+    assertThat(commit(f) > index).withFailMessage(sentence).isFalse();
+    if (commit(f) < index) {
+      tooCautious.add(sentence);
+    }
+  }
+
+  /**
+   * Checks the commit index of a leader that has four entries of its term.
+   *
+   * @param nonvoter the member without a vote, or "" if all members vote
+   * @param onDisk how many entries s1, s2 and so on have on disk
+   */
+  private void assertCommitsWithDisks(long index, String nonvoter, List<Integer> onDisk) {
+    List<String> members = servers(onDisk.size());
+    ChangingElectorate electorate = new ChangingElectorate(members);
+    ReplicationFixture f =
+        group(members.size()).electorate(electorate).start().lead().requireNoop();
+    String situation =
+        "Leader s1 has appended four entries. The disks of %s end at the indexes %s"
+            .formatted(members, onDisk);
+    if (!nonvoter.isEmpty()) {
+      electorate.nonvoter(nonvoter);
+      situation += ". " + nonvoter + " has no vote";
+    }
+    for (String data : List.of("a", "b", "c")) {
+      f.propose(data);
+    }
+    while (f.log.persistedIndex() < onDisk.get(0)) {
+      f.persistOne();
+    }
+    for (int i = 1; i < members.size(); i++) {
+      f.success(members.get(i), 0, onDisk.get(i));
+    }
+    assertCommits(f, index, situation);
+  }
+
+  /** Checks the matchIndex of s2. A leader that counts too little is slow, but loses nothing. */
+  private void assertMatches(ReplicationFixture f, long index, String situation) {
+    long match = f.replication.progress("s2").matchIndex();
+    expectAtMost(situation, "The matchIndex of s2", match, index);
+    if (match < index) {
+      tooCautious.add(
+          situation + "\nThe matchIndex of s2 is " + match + ", but should be " + index + ".");
+    }
   }
 
   /** §8: without an entry of its own term a new leader cannot commit anything. */
@@ -63,8 +111,8 @@ class CommitTest {
     expect(
         "s1 became the leader with a log that ends at index 2 in term 2.",
         "The list of entries that it writes",
-        f.unsynced.element().entries(),
-        List.of(noop));
+        labels(f.unsynced.element().entries()),
+        List.of("3:3"));
     for (String peer : List.of("s2", "s3")) {
       AppendEntries first = f.onlySentTo(peer);
       expect(
@@ -80,8 +128,8 @@ class CommitTest {
       expect(
           "s1 became the leader with a log that ends at index 2 in term 2.",
           "The list of entries in its first message",
-          first.getEntriesList(),
-          List.of(noop));
+          labels(first.getEntriesList()),
+          List.of("3:3"));
       expect(
           "s1 became the leader with a log that ends at index 2 in term 2.",
           "The leaderCommit of its first message",
@@ -117,12 +165,19 @@ class CommitTest {
   @Test
   void leaderCountsItsOwnEntriesOnlyWhenTheyAreOnDisk() {
     ChangingElectorate electorate = new ChangingElectorate(servers(3));
-    ReplicationFixture f = group(3).electorate(electorate).start().lead();
+    ReplicationFixture f = group(3).electorate(electorate).start().lead().requireNoop();
     electorate.nonvoter("s4");
     f.hasAll("s2");
     expect("Of three voters, only s2 has entry 1 on disk.", "The commitIndex of s1", commit(f), 0);
     f.persist();
     assertCommits(f, 1, "Two of three voters have entry 1 on disk");
+
+    assertCommitsWithDisks(2, "", List.of(2, 3, 1));
+    assertCommitsWithDisks(2, "", List.of(2, 4));
+    // Thesis 10.2.1: a majority of followers commits while the leader's disk hangs.
+    assertCommitsWithDisks(1, "", List.of(0, 1, 1));
+    assertCommitsWithDisks(3, "", List.of(1, 4, 3));
+    HarmlessFailure.throwFirstOf(tooCautious);
   }
 
   /** Thesis 10.2.1: the leader may be the last server that has the entry on disk. */
@@ -144,7 +199,7 @@ class CommitTest {
   @Bugs("R08-leader")
   @Test
   void singleVoterCommitsWhenTheEntryIsOnItsDisk() {
-    ReplicationFixture f = group(1).start().lead();
+    ReplicationFixture f = group(1).start().lead().requireNoop();
     expect(
         "The only voter s1 appended entry 1, which is not on disk yet.",
         "The commitIndex of s1",
@@ -153,23 +208,22 @@ class CommitTest {
     f.persist();
     assertCommits(f, 1, "The only voter has entry 1 on disk");
     f.propose("a");
-    expect(
-        "The only voter s1 has entry 1 on disk, but not entry 2.",
-        "The commitIndex of s1",
-        commit(f),
-        1);
+    assertCommits(f, 1, "The only voter has entry 1 on disk, but not entry 2");
     f.persist();
     assertCommits(f, 2, "The only voter has entry 2 on disk");
+    assertCommitsWithDisks(2, "s2", List.of(2, 4));
+    assertCommitsWithDisks(4, "s2", List.of(4, 0));
+    HarmlessFailure.throwFirstOf(tooCautious);
   }
 
-  /** Two of four servers are no majority. */
+  /** Half of the voters are no majority, and the copy of a nonvoter does not count. */
   @Points(1)
   @Exercise({"2.5", "2.1", "2.4"})
   @Rule("LD-4")
   @Bugs("R01-half")
   @Test
   void entryInAGroupOfFourCommitsWithThreeCopies() {
-    ReplicationFixture f = group(4).start().lead();
+    ReplicationFixture f = group(4).start().lead().requireNoop();
     f.persist();
     f.hasAll("s2");
     assertThat(commit(f))
@@ -185,6 +239,13 @@ class CommitTest {
         0);
     f.hasAll("s4");
     assertCommits(f, 1, "Three of four servers have entry 1 on disk");
+
+    assertCommitsWithDisks(2, "", List.of(4, 1, 3, 2));
+    assertCommitsWithDisks(1, "", List.of(4, 1));
+    assertCommitsWithDisks(2, "s3", List.of(4, 2, 4));
+    assertCommitsWithDisks(2, "s4", List.of(4, 1, 2, 4));
+    assertCommitsWithDisks(2, "s1", List.of(4, 1, 3, 2));
+    HarmlessFailure.throwFirstOf(tooCautious);
   }
 
   /** One answer can acknowledge several entries, and the leader may have appended more. */
@@ -209,6 +270,7 @@ class CommitTest {
               4,
               "The leader and s2 have entries 1 to 4 on disk, and advanceCommit is called once");
         });
+    HarmlessFailure.throwFirstOf(tooCautious);
   }
 
   @Test
@@ -247,11 +309,16 @@ class CommitTest {
     f.persist();
     f.success("s2", 1, 1);
     assertCommits(f, 2, "The leader has entries 1 to 3 on disk, and s2 acknowledges entry 2");
-    expect(
-        "The leader has entries 1 to 3, and s2 acknowledged entry 2.",
-        "The matchIndex of s2",
-        f.replication.progress("s2").matchIndex(),
-        2);
+    assertMatches(f, 2, "The leader has entries 1 to 3, and s2 acknowledged entry 2.");
+    f.success("s2", 1, 1);
+    assertMatches(f, 2, "The leader has entries 1 to 3, and s2 acknowledged entry 2 twice.");
+    f.success("s2", 1, 0);
+    assertMatches(
+        f, 2, "s2 acknowledged entry 2, and then an older heartbeat with prevLogIndex 1.");
+    assertAnswersCountAfterLostAnswers();
+    assertAnswerWithoutNewEntriesEndsProbing();
+    HarmlessFailure.throwFirstOf(tooCautious);
+
     // No correct follower sends this answer, so a leader that trusts it endangers no data.
     Throwable thrown = catchThrowable(() -> f.success("s2", 3, 1));
     long match = f.replication.progress("s2").matchIndex();
@@ -261,6 +328,36 @@ class CommitTest {
             + "No correct follower sends such an answer. The leader should ignore it, but "
             + (match != 2 ? "the matchIndex of s2 is " + match : "it threw " + thrown)
             + ".");
+  }
+
+  private void assertAnswersCountAfterLostAnswers() {
+    ReplicationFixture f = group(3).start().leadSettled();
+    for (String data : List.of("a", "b", "c", "d", "e")) {
+      f.propose(data);
+    }
+    String situation = "The leader has sent entries 2 to 6, which are not on its own disk yet.\n";
+    f.success("s2", 2, 2);
+    assertMatches(f, 4, situation + "s2 acknowledged a message with entries 3 and 4.");
+    f.success("s2", 5, 0);
+    assertMatches(f, 5, situation + "s2 acknowledged a heartbeat with prevLogIndex 5.");
+  }
+
+  /** After a lost probe, only the answer to a heartbeat makes the leader send entries again. */
+  private void assertAnswerWithoutNewEntriesEndsProbing() {
+    ReplicationFixture f = group(3).start().leadSettled();
+    f.propose("a");
+    f.rejection("s2", 2, 1, 1);
+    f.heartbeat();
+    f.success("s2", 1, 0);
+    String situation =
+        "Entry 2 was lost twice on its way to s2, which then acknowledged entry 1 again.";
+    assertMatches(f, 1, situation);
+    if (f.replication.progress("s2").state() == Progress.State.PROBE) {
+      tooCautious.add(
+          situation
+              + "\nThe leader ignored this answer, so it never sends entry 2 again."
+              + "\nIt should call acknowledged even if matchIndex does not rise.");
+    }
   }
 
   /**
@@ -274,7 +371,7 @@ class CommitTest {
   @Bugs("R01")
   @Test
   void figure8_entryOfAnEarlierTermIsNotCommittedByCounting() {
-    ReplicationFixture s1 = group(5).term(3).log(1, 2).start().lead();
+    ReplicationFixture s1 = group(5).term(3).log(1, 2).start().lead().requireNoop();
     expect(
         "s1 had entries of the terms 1 and 2, and became the leader of term 4.",
         "Its log, as terms,",
@@ -283,11 +380,9 @@ class CommitTest {
     s1.persist();
     s1.success("s2", 1, 1);
     s1.success("s3", 1, 1);
-    expect(
-        "s3 acknowledged entry 2.",
-        "The matchIndex of s3",
-        s1.replication.progress("s3").matchIndex(),
-        2);
+    HarmlessFailure.throwIfSetUpFailed(
+        s1.replication.progress("s3").matchIndex() != 2,
+        "s3 acknowledged entry 2, so its matchIndex should be 2.");
     assertThat(commit(s1))
         .withFailMessage(
             "s1 leads term 4, and three of five servers have entry 2 of term 2.\n"
@@ -313,6 +408,16 @@ class CommitTest {
     s5.success("s2", 2, 1);
     s5.success("s3", 2, 1);
     assertCommits(s5, 3, "Three of five servers have entry 3, which is of the current term");
+
+    ReplicationFixture informed = group(3).term(3).log(1, 2).start();
+    informed.append(3, 1, 1, 1);
+    informed.lead().persist();
+    informed.success("s2", 1, 1);
+    assertCommits(
+        informed,
+        1,
+        "s1 leads term 4. Entry 1 is committed, and two of three servers have entry 2 of term 2");
+    HarmlessFailure.throwFirstOf(tooCautious);
   }
 
   /**

@@ -261,11 +261,9 @@ class CompactionTest {
     HarmlessFailure.throwIf(!answer(f).getSuccess(), situation + "It refused." + advice);
     expect(f.got(), "The last index of s1", f.log.lastIndex(), 6);
     f.append(3, 1, 1, 4, entry(2, 1));
-    assertThat(answer(f).getSuccess())
-        .withFailMessage(
-            "%s\nIt refused, but should accept an entry that it has committed and deleted.",
-            f.got())
-        .isTrue();
+    HarmlessFailure.throwIf(
+        !answer(f).getSuccess(),
+        f.got() + "\nIt refused, but should accept an entry that it has committed and deleted.");
     expect(f.got(), "The count in its answer", answer(f).getCount(), 1);
   }
 

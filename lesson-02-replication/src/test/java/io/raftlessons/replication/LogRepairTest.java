@@ -11,6 +11,7 @@ import io.raftlessons.core.Effects;
 import io.raftlessons.core.Role;
 import io.raftlessons.course.Bugs;
 import io.raftlessons.course.Exercise;
+import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
 import io.raftlessons.wire.AppendEntries;
@@ -163,6 +164,13 @@ class LogRepairTest {
   @Bugs("B40")
   @Test
   void emptyLogCostsOneRejection() {
+    // Logs (f), (e), (a) and (b) of Figure 7, and a log with leftovers of a later term.
+    assertRepairSkips("1 1 1 2 2 2 3 3 3 3 3", 9, 3);
+    assertRepairSkips("1 1 1 4 4 4 4", 7, 5);
+    assertRepairSkips("1 1 1 4 4 5 5 6 6", 9, 9);
+    assertRepairSkips("1 1 1 4", 4, 4);
+    assertRepairSkips("1 1 1 4 4 5 5 7 7 7", 7, 7);
+
     start(LEADER, 7, new long[] {}, 1 << 20);
     exchange(leader.heartbeat());
     sameLogs();
@@ -171,6 +179,27 @@ class LogRepairTest {
         "The number of rejections",
         rejections,
         1);
+  }
+
+  /** Checks the hint in a follower's first refusal, and the prevLogIndex of the next try. */
+  private void assertRepairSkips(String followerLog, long hint, long nextTry) {
+    start(LEADER, 7, terms(followerLog), 1 << 20);
+    follower.receive(toFollower(leader.heartbeat()).get(0));
+    AppendEntriesReply refusal = follower.reply();
+    HarmlessFailure.throwIfSetUpFailed(
+        refusal.getSuccess(), follower.got() + "\nIt accepted the message, but should refuse it.");
+    HarmlessFailure.throwIf(
+        refusal.getHintIndex() != hint,
+        "%s\nIts hint is index %s, but should be %s."
+            .formatted(follower.got(), refusal.getHintIndex(), hint));
+    leader.rejection("s2", LEADER.length, hint, refusal.getHintTerm());
+    long tried = leader.replication.progress("s2").nextIndex() - 1;
+    String situation =
+        "The leader has the terms %s, and got the hint %s:%s (index:term)."
+            .formatted(leader.terms(), hint, refusal.getHintTerm());
+    HarmlessFailure.throwIf(
+        tried != nextTry,
+        "%s\nIts next prevLogIndex is %s, but should be %s.".formatted(situation, tried, nextTry));
   }
 
   /**
@@ -234,6 +263,9 @@ class LogRepairTest {
                 + "It sent another message, but should ignore the rejection.")
         .isEmpty();
     f.success("s2", 4, probe.getEntriesCount());
+    HarmlessFailure.throwIfSetUpFailed(
+        f.replication.progress("s2").matchIndex() != f.log.lastIndex(),
+        "s2 acknowledged all entries, so its matchIndex should be the leader's last index.");
     f.rejection("s2", 4, 0, 0);
     f.rejection("s2", 10, 0, 0);
     assertThat(f.sentTo("s2"))

@@ -11,6 +11,7 @@ import io.raftlessons.core.ManualHost;
 import io.raftlessons.core.RaftConfig;
 import io.raftlessons.core.Role;
 import io.raftlessons.core.StepObserver;
+import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.election.ElectionParts;
 import io.raftlessons.runtime.StableStore;
 import io.raftlessons.wire.AppendEntriesReply;
@@ -159,11 +160,10 @@ final class NodeFixture {
 
   /** Returns the outcome of a read as text: its result, or the exception's name and message. */
   static String readOutcome(CompletableFuture<?> future) {
-    assertThat(future)
-        .withFailMessage(
-            "The server has what it needs to answer a client.\n"
-                + "The client still waits, but should have its answer.")
-        .isDone();
+    HarmlessFailure.throwIfSetUpFailed(
+        !future.isDone(),
+        "The server has what it needs to answer a client.\n"
+            + "The client still waits, but should have its answer.");
     return future
         .handle(
             (result, thrown) -> {

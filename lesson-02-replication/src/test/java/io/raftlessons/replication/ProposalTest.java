@@ -40,7 +40,7 @@ class ProposalTest {
   @Bugs("R10-entry")
   @Test
   void leaderAppendsACommandAndReturnsItsIndexAndTerm() {
-    ReplicationFixture f = group(3).term(4).start().lead();
+    ReplicationFixture f = group(3).term(4).start().lead().requireNoop();
     expect(
         "The leader of term 5 has only its no-op, and got the command a.",
         "Its answer",
@@ -79,9 +79,19 @@ class ProposalTest {
         "The log time of the entry",
         f.log.get(4).getTime(),
         1_000);
+    f.step(
+        s ->
+            f.replication.propose(s, Entry.Type.COMMAND, ByteString.copyFromUtf8("c"), extensions));
+    String situation = "The leader got the command c with the extensions x.";
+    expect(situation, "The data of the entry", f.log.get(5).getData().toStringUtf8(), "c");
+    expect(
+        situation,
+        "The field extensions of the entry",
+        f.log.get(5).getExtensions().toStringUtf8(),
+        "x");
 
     Entry ahead = entry(1, 1).toBuilder().setTime(50_000).build();
-    ReplicationFixture next = group(3).stored(List.of(ahead)).start().lead();
+    ReplicationFixture next = group(3).stored(List.of(ahead)).start().lead().requireNoop();
     expect(
         "s1 became the leader at the time 1000, and its last entry has the time 50000.",
         "The log time of its no-op",
@@ -210,7 +220,7 @@ class ProposalTest {
   @Bugs("R13")
   @Test
   void newLeadershipStartsWithoutUncommittedBytes() {
-    ReplicationFixture f = group(3).bounds(bounds(250, 200)).start().lead();
+    ReplicationFixture f = group(3).bounds(bounds(250, 200)).start().lead().requireNoop();
     f.propose(100);
     f.propose(100);
     f.persist();

@@ -1,11 +1,14 @@
 package io.raftlessons.replication;
 
 import static io.raftlessons.core.CoreFixture.message;
+import static io.raftlessons.core.CoreFixture.servers;
 import static io.raftlessons.course.Expectations.expect;
+import static io.raftlessons.course.Expectations.expectAtLeast;
 import static io.raftlessons.replication.ReplicationFixture.appendEntries;
 import static io.raftlessons.replication.ReplicationFixture.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlessons.core.ChangingElectorate;
 import io.raftlessons.core.Gate;
 import io.raftlessons.core.Role;
 import io.raftlessons.core.Step;
@@ -20,6 +23,7 @@ import io.raftlessons.replication.ReadEffect.Reason;
 import io.raftlessons.wire.AppendEntries;
 import io.raftlessons.wire.AppendEntriesReply;
 import io.raftlessons.wire.Envelope;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
@@ -27,6 +31,9 @@ import org.junit.jupiter.api.Test;
 
 /** Tests when a leader may answer a read without writing to the log (thesis 6.4). */
 class ReadsTest {
+  /** Descriptions of the cases in which the server was too cautious. A test reports them last. */
+  private final List<String> tooCautious = new ArrayList<>();
+
   /**
    * Returns the answers with an empty text in each failure, because an implementation chooses these
    * texts itself.
@@ -49,6 +56,34 @@ class ReadsTest {
     return failed(id, Reason.LEADERSHIP_LOST, leader);
   }
 
+  /** Checks which reads the leader has confirmed so far. Confirming too few only costs time. */
+  private void assertConfirmed(ReplicationFixture f, String situation, List<Long> expected) {
+    List<Long> confirmed = f.confirmedReads.stream().map(ReadReady::requestId).toList();
+    String sentence =
+        "%s\nThe leader has confirmed %s, but should have confirmed %s."
+            .formatted(situation, inWords(confirmed), inWords(expected));
+    assertThat(expected.containsAll(confirmed)).withFailMessage(sentence).isTrue();
+    if (!confirmed.equals(expected)) {
+      tooCautious.add(sentence);
+    }
+  }
+
+  private static String inWords(List<Long> reads) {
+    return reads.isEmpty() ? "no read" : "the reads " + reads;
+  }
+
+  /** Checks the read index of the reads of the last step. A higher index only delays a read. */
+  private void assertReadIndex(ReplicationFixture f, String situation, long index) {
+    for (ReadReady read : f.effects.of(ReadReady.class)) {
+      expectAtLeast(situation, "The read index", read.readIndex(), index);
+      if (read.readIndex() > index) {
+        tooCautious.add(
+            "%s\nThe read index is %s, but should be %s."
+                .formatted(situation, read.readIndex(), index));
+      }
+    }
+  }
+
   @Points(1)
   @Exercise({"2.7", "2.1", "2.4", "2.5"})
   @Rule("UN-5")
@@ -57,66 +92,49 @@ class ReadsTest {
   void readIsSentToAllFollowersAndConfirmedByAMajority() {
     ReplicationFixture f = group(5).start().leadSettled();
     f.read(7);
-    assertThat(f.readAnswers())
-        .withFailMessage(
-            "The leader confirmed a read before any follower had answered its round.\n"
-                + "It should wait for a majority.")
-        .isEmpty();
+    assertConfirmed(f, "No follower has answered the round of read 7.", List.of());
     for (String peer : List.of("s2", "s3", "s4", "s5")) {
-      AppendEntries question = f.onlySentTo(peer);
-      expect(
-          "Leader s1 got its first read. All followers have its log, which ends at index 1.",
-          "The readRound of its message",
-          question.getReadRound(),
-          1);
-      expect(
-          "Leader s1 got its first read. All followers have its log, which ends at index 1.",
-          "The list of entries in its message",
-          question.getEntriesList(),
-          List.of());
-      expect(
-          "Leader s1 got its first read. All followers have its log, which ends at index 1.",
-          "The prevLogIndex of its message",
-          question.getPrevLogIndex(),
-          1);
+      List<Long> rounds = f.sentTo(peer).stream().map(AppendEntries::getReadRound).toList();
+      if (!rounds.equals(List.of(1L))) {
+        tooCautious.add(
+            "Leader s1 got its first read. It sent the rounds %s to %s, but should send round 1."
+                .formatted(rounds, peer));
+      }
     }
     assertThat(f.unsynced)
         .withFailMessage("Leader s1 got a read. It wrote to its log, but should not.")
         .isEmpty();
     f.answersRound("s4", 1);
-    assertThat(f.readAnswers())
-        .withFailMessage(
-            "Two of five servers have confirmed the read.\n"
-                + "The leader answered it, but should wait for a third.")
-        .isEmpty();
+    assertConfirmed(f, "s1 leads five servers, and only s4 has answered the round.", List.of());
     f.answersRound("s4", 1);
-    expect(
-        "s1 leads five servers, and only s4 has answered the round of a read, twice.",
-        "The list of read results",
-        f.readAnswers(),
-        List.of());
     f.answersRound("s9", 1);
-    expect(
-        "s1 leads five servers. Only s4 and a nonmember have answered the round of a read.",
-        "The list of read results",
-        f.readAnswers(),
-        List.of());
+    assertConfirmed(
+        f, "s1 leads five servers. Only s4, twice, and a nonmember have answered.", List.of());
     f.answersRound("s2", 1);
-    HarmlessFailure.throwIf(
-        f.readAnswers().isEmpty(),
-        "A majority has answered the round of a read, but the leader has not confirmed the read.");
-    assertThat(f.readAnswers())
-        .withFailMessage(
-            "Three of five servers have confirmed read 7, the last of them in this step.\n"
-                + "The leader answered %s, but should answer this read with index 1.",
-            f.readAnswers())
-        .containsExactly(new ReadReady(7, 1));
+    assertReadIndex(f, "A read arrived when entry 1 was committed, but not applied.", 1);
+    assertConfirmed(
+        f, "s1 leads five servers, and s2 and s4 have answered the round.", List.of(7L));
     f.answersRound("s3", 1);
-    expect(
-        "s1 has confirmed a read, and then got another answer for its round.",
-        "The list of read results",
-        f.readAnswers(),
-        List.of());
+    assertConfirmed(f, "A third follower has answered the round of read 7.", List.of(7L));
+
+    f.propose("a");
+    f.propose("b");
+    f.persist();
+    f.success("s2", 1, 1);
+    f.success("s3", 1, 1);
+    f.replication.startRoundsWithHeartbeats();
+    f.heartbeat();
+    long earlierRound = f.replication.newestReadRound();
+    f.read(8);
+    f.answersRound("s2", earlierRound);
+    f.answersRound("s3", earlierRound);
+    assertConfirmed(
+        f, "s2 and s3 answered a round that a heartbeat began before read 8.", List.of(7L));
+    f.answersRound("s2", earlierRound + 1);
+    f.answersRound("s3", earlierRound + 1);
+    assertReadIndex(f, "A read arrived when two of three entries were committed.", 2);
+    assertConfirmed(f, "s2 and s3 answered the round of read 8.", List.of(7L, 8L));
+    HarmlessFailure.throwFirstOf(tooCautious);
   }
 
   @Test
@@ -124,6 +142,8 @@ class ReadsTest {
     ReplicationFixture f = group(3).start().leadSettled();
     f.read(LongStream.range(0, 1000).toArray());
     assertThat(f.onlySentTo("s2").getReadRound()).isEqualTo(1);
+    assertThat(f.onlySentTo("s2").getPrevLogIndex()).isEqualTo(1);
+    assertThat(f.onlySentTo("s2").getEntriesList()).isEmpty();
     f.answersRound("s2", 1);
     assertThat(f.readAnswers()).hasSize(1000).startsWith(new ReadReady(0, 1));
     assertThat(f.reads.counts()).isEqualTo(new Reads.Counts(1, 1000));
@@ -157,41 +177,48 @@ class ReadsTest {
     ReplicationFixture f = group(3).start().leadSettled();
     f.heartbeat();
     f.read(1);
-    assertThat(f.readAnswers())
-        .withFailMessage(
-            "The leader confirmed a read before any follower had answered its round.\n"
-                + "It should wait for a majority.")
-        .isEmpty();
+    assertConfirmed(f, "No follower has answered the round of read 1.", List.of());
     f.answersRound("s2", 0);
     f.hasAll("s3");
-    expect(
-        "s2 and s3 answered messages that s1 had sent before the read.",
-        "The list of read results",
-        f.readAnswers(),
-        List.of());
-    f.answersRound("s2", 1);
-    HarmlessFailure.throwIf(
-        f.readAnswers().isEmpty(),
-        "A majority has answered the round of a read, but the leader has not confirmed the read.");
-    expect(
-        "s2 answered the round of read 1, which makes a majority.",
-        "The list of read results",
-        f.readAnswers(),
-        List.of(new ReadReady(1, 1)));
+    assertConfirmed(f, "s2 and s3 answered messages that s1 had sent before read 1.", List.of());
     f.read(2);
+    String situation = "Read 1 started round 1, and read 2 arrived later. ";
     f.answersRound("s2", 1);
+    assertConfirmed(f, situation + "Of three servers, s2 answered round 1.", List.of(1L));
     f.answersRound("s3", 1);
-    expect(
-        "s1 started round 2 for read 2, and s2 and s3 answered round 1.",
-        "The list of read results",
-        f.readAnswers(),
-        List.of());
+    assertConfirmed(f, situation + "s2 and s3 answered round 1.", List.of(1L));
     f.answersRound("s3", 2);
-    expect(
-        "s3 answered the round of read 2, which makes a majority.",
-        "The list of read results",
-        f.readAnswers(),
-        List.of(new ReadReady(2, 1)));
+    assertConfirmed(f, situation + "s3 answered round 2.", List.of(1L, 2L));
+
+    for (int voters = 2; voters <= 4; voters++) {
+      assertOnlyVotersFromTheRoundOnCount(voters);
+    }
+    HarmlessFailure.throwFirstOf(tooCautious);
+  }
+
+  /** Lets a read wait for round 2, while heartbeats start the rounds before and after it. */
+  private void assertOnlyVotersFromTheRoundOnCount(int voters) {
+    ChangingElectorate electorate = new ChangingElectorate(servers(voters));
+    electorate.nonvoter("n1");
+    ReplicationFixture f = group(voters).electorate(electorate).start().leadSettled();
+    f.replication.startRoundsWithHeartbeats();
+    f.heartbeat();
+    f.read(1);
+    f.heartbeat();
+    String situation =
+        "s1 is one of " + voters + " voters. Read 1 waits for round 2, and round 3 has begun.\n";
+    for (String follower : servers(voters).subList(1, voters)) {
+      f.answersRound(follower, 1);
+    }
+    f.answersRound("n1", 2);
+    assertConfirmed(
+        f, situation + "The voters answered round 1, and a nonvoter round 2.", List.of());
+    f.answersRound("s2", 2);
+    assertConfirmed(f, situation + "s2 answered round 2.", voters < 4 ? List.of(1L) : List.of());
+    if (voters == 4) {
+      f.answersRound("s3", 3);
+      assertConfirmed(f, situation + "s2 answered round 2, and s3 round 3.", List.of(1L));
+    }
   }
 
   /** A late answer to a heartbeat does not undo the answer to a read round. */
@@ -284,58 +311,38 @@ class ReadsTest {
   @Bugs("B16")
   @Test
   void readWaitsForTheFirstCommitOfTheTerm() {
-    ReplicationFixture f = group(3).log(1, 1).start().lead();
+    assertReadWaitsForTheNoop(0);
+    assertReadWaitsForTheNoop(1);
+    HarmlessFailure.throwFirstOf(tooCautious);
+  }
+
+  private void assertReadWaitsForTheNoop(long commitIndex) {
+    ReplicationFixture f = group(3).log(1, 1).start();
+    f.append(1, 2, 1, commitIndex);
+    f.lead().requireNoop();
     f.read(1);
+    if (!f.sentTo("s2").isEmpty()) {
+      tooCautious.add(
+          "s1 got a read before the first commit of its term.\n"
+              + "It started a round, but should wait for that commit.");
+    }
+    String situation =
+        "The new leader s1 has commitIndex "
+            + commitIndex
+            + ", but its predecessor may have committed entry 2.";
+    f.receive(answer(f, "s2", 1, f.replication.newestReadRound()));
+    assertReadIndex(f, situation, 2);
     assertThat(committedInOwnTerm(f))
         .withFailMessage(
-            "No follower has the no-op of the new leader s1.\n"
+            "Only s2 has the no-op of the new leader s1 on disk.\n"
                 + "s1 counts an entry of its term as committed, but should not.")
         .isFalse();
-    assertThat(f.sentTo("s2"))
-        .withFailMessage(
-            "s1 got a read before the first commit of its term.\n"
-                + "It started a round, but should wait for that commit.")
-        .isEmpty();
-    f.receive(answer(f, "s2", 1, 0));
-    expect(
-        "The new leader s1 got a read and an answer of s2. Its own no-op is not on disk.",
-        "The commitIndex of s1",
-        f.replication.commitIndex(),
-        0);
-    expect(
-        "The new leader s1 got a read and an answer of s2. Its own no-op is not on disk.",
-        "The list of read results",
-        f.readAnswers(),
-        List.of());
     f.persist();
-    expect(
-        "s1 and s2 have the no-op at index 3 on disk, and a read waits.",
-        "The commitIndex of s1",
-        f.replication.commitIndex(),
-        3);
-    assertThat(committedInOwnTerm(f))
-        .withFailMessage(
-            "s1 committed its no-op. It counts no entry of its term as committed, but should.")
-        .isTrue();
-    expect(
-        "s1 and s2 have the no-op at index 3 on disk, and a read waits.",
-        "The readRound of the message to s2",
-        f.onlySentTo("s2").getReadRound(),
-        1);
-    expect(
-        "s1 committed its no-op, and no follower has answered the round of the read.",
-        "The list of read results",
-        f.readAnswers(),
-        List.of());
-    f.answersRound("s2", 1);
-    HarmlessFailure.throwIf(
-        f.readAnswers().isEmpty(),
-        "A majority has answered the round of a read, but the leader has not confirmed the read.");
-    expect(
-        "s1 committed its no-op, and s2 answered the round of the read.",
-        "The list of read results",
-        f.readAnswers(),
-        List.of(new ReadReady(1, 3)));
+    assertReadIndex(f, situation, 2);
+    f.answersRound("s2", f.replication.newestReadRound());
+    assertReadIndex(f, "s1 committed its no-op at index 3, and then confirmed a read.", 3);
+    assertConfirmed(
+        f, "s1 and s2 have the no-op on disk, and s2 answered the newest round.", List.of(1L));
   }
 
   /** Figure 8: an entry of an earlier term is not committed, although a majority has it. */
@@ -380,23 +387,13 @@ class ReadsTest {
   void singleVoterConfirmsItsReads() {
     ReplicationFixture f = group(1).start().lead();
     f.read(1);
-    expect(
-        "The only voter s1 got a read before its no-op was on disk.",
-        "The list of read results",
-        f.readAnswers(),
-        List.of());
+    assertConfirmed(f, "The only voter s1 got a read before its no-op was on disk.", List.of());
     f.persist();
-    expect(
-        "The only voter s1 has its no-op on disk, and a read waits.",
-        "The list of read results",
-        f.readAnswers(),
-        List.of(new ReadReady(1, 1)));
+    assertConfirmed(f, "The only voter s1 has its no-op on disk, and a read waits.", List.of(1L));
     f.read(2, 3);
-    expect(
-        "The only voter s1 got two reads in one step.",
-        "The list of read results",
-        f.readAnswers(),
-        List.of(new ReadReady(2, 1), new ReadReady(3, 1)));
+    assertReadIndex(f, "The only voter s1 has committed entry 1.", 1);
+    assertConfirmed(f, "The only voter s1 got two more reads in one step.", List.of(1L, 2L, 3L));
+    HarmlessFailure.throwFirstOf(tooCautious);
     expect(
         "The only voter s1 got one read, and then two reads in one step.",
         "The count of rounds and reads",
@@ -408,11 +405,11 @@ class ReadsTest {
     three.read(1);
     three.heartbeat();
     three.answersRound("s2", 2);
-    expect(
+    assertConfirmed(
+        three,
         "A read waits for round 1, and s2 answered round 2, which makes a majority.",
-        "The list of read results",
-        three.readAnswers(),
-        List.of(new ReadReady(1, 1)));
+        List.of(1L));
+    HarmlessFailure.throwFirstOf(tooCautious);
   }
 
   @Test

@@ -47,7 +47,11 @@ class ReceiverExplorationTest {
   void receiverHandlesEveryPairOfMessagesWithEveryLog() {
     List<Case> cases = cases();
     assertThat(cases).isNotEmpty();
-    ParallelRuns.run(cases.size(), number -> meet(cases.get(number)));
+    String[] tooCautious = new String[cases.size()];
+    ParallelRuns.run(cases.size(), number -> tooCautious[number] = meet(cases.get(number)));
+    for (String sentence : tooCautious) {
+      HarmlessFailure.throwIf(!sentence.isEmpty(), sentence);
+    }
   }
 
   /**
@@ -87,7 +91,9 @@ class ReceiverExplorationTest {
     return prev == 0 || (prev <= log.size() && log.get(prev - 1) == message.prevTerm());
   }
 
-  private static void meet(Case c) {
+  /** Fails if the follower endangers data. Returns how it was too cautious, or "" if it was not. */
+  private static String meet(Case c) {
+    String tooCautious = "";
     ReplicationFixture f = group(3).term(TERM).log(array(c.follower())).start();
     List<Long> terms = c.follower();
     long commit = 0;
@@ -100,20 +106,29 @@ class ReceiverExplorationTest {
         entries.add(entry(prev + 1 + i, message.entries().get(i)));
       }
       f.receive(appendEntries("s2", TERM, prev, message.prevTerm(), message.commit(), entries));
-      if (matches) {
+      AppendEntriesReply reply = f.reply();
+      if (matches && !reply.getSuccess()) {
+        tooCautious = f.got() + "\nIt refused the message, but should accept it.";
+        matches = false;
+      } else if (matches) {
         terms = merged(terms, message);
         commit = Math.max(commit, Math.min(message.commit(), prev + count));
+      } else if (prev <= terms.size() && f.log.lastIndex() == prev - 1) {
+        terms = terms.subList(0, prev - 1); // Deleting a conflicting previous entry is safe.
       }
       expect(f, "the terms of its log", f.terms(), terms);
-      HarmlessFailure.throwIf(
-          f.replication.commitIndex() < commit,
-          "The follower has not committed all entries that the leader has committed and its messages have verified.");
-      expect(f, "its commitIndex", f.replication.commitIndex(), commit);
-      AppendEntriesReply reply = f.reply();
+      long committed = f.replication.commitIndex();
+      if (committed < commit) {
+        tooCautious =
+            "%s\nThen its commitIndex should be %s, not %s.".formatted(f.got(), commit, committed);
+      } else {
+        expect(f, "its commitIndex", committed, commit);
+      }
       expect(f, "success in its reply", reply.getSuccess(), matches);
       expect(f, "prevLogIndex in its reply", reply.getPrevLogIndex(), (long) prev);
       expect(f, "count in its reply", reply.getCount(), (long) count);
     }
+    return tooCautious;
   }
 
   private static void expect(ReplicationFixture f, String what, Object actual, Object expected) {

@@ -67,6 +67,8 @@ final class ReplicationFixture {
   /** The reads that are tested. */
   static final Reads.Factory READS = ReplicationParts.READS;
 
+  static final String NO_NOOP = "The new leader has appended no entry, but should append a no-op.";
+
   /** Settings of a test. By default the server is a voter of its group and has an empty log. */
   static final class Setup {
     private final int servers;
@@ -135,6 +137,9 @@ final class ReplicationFixture {
 
   /** All entries that were handed out to the state machine. */
   final List<Entry> handedOut = new ArrayList<>();
+
+  /** All reads that were confirmed. */
+  final List<ReadEffect.ReadReady> confirmedReads = new ArrayList<>();
 
   /** Events that a {@link LogListener} of a later lesson receives, such as "truncated 2". */
   final List<String> heard = new ArrayList<>();
@@ -233,6 +238,11 @@ final class ReplicationFixture {
     return entries;
   }
 
+  /** Returns each entry as index:term, for the message of a failure. */
+  static List<String> labels(List<Entry> entries) {
+    return entries.stream().map(entry -> entry.getIndex() + ":" + entry.getTerm()).toList();
+  }
+
   /** Returns the terms of the whole log. */
   List<Long> terms() {
     List<Long> terms = new ArrayList<>();
@@ -263,7 +273,7 @@ final class ReplicationFixture {
         commitBefore,
         lastRequest.getPrevLogIndex(),
         lastRequest.getPrevLogTerm(),
-        lastRequest.getEntriesList().stream().map(e -> e.getIndex() + ":" + e.getTerm()).toList(),
+        labels(lastRequest.getEntriesList()),
         lastRequest.getLeaderCommit());
   }
 
@@ -383,12 +393,22 @@ final class ReplicationFixture {
 
   /** Wins an election. The no-op is committed and on every disk afterwards. */
   ReplicationFixture leadSettled() {
-    lead();
+    lead().requireNoop();
     persist();
-    peers.forEach(this::hasAll);
-    HarmlessFailure.throwIf(
+    for (String peer : peers) {
+      // A wrong onSuccess must fail at the check that explains its mistake, and not in this set-up.
+      replication.progress(peer).acknowledged(log.lastIndex());
+      hasAll(peer);
+    }
+    HarmlessFailure.throwIfSetUpFailed(
         replication.commitIndex() < log.lastIndex(),
         "The first entry of the leader's term is on all disks, but the leader has not committed it.");
+    return this;
+  }
+
+  /** Stops a test whose indexes assume that the new leader has appended its no-op. */
+  ReplicationFixture requireNoop() {
+    HarmlessFailure.throwIfSetUpFailed(log.lastTerm() != core.currentTerm(), NO_NOOP);
     return this;
   }
 
@@ -493,6 +513,7 @@ final class ReplicationFixture {
     next.of(SaveHardState.class).forEach(save -> hardState = save.state());
     unsynced.addAll(next.of(LogWrite.WriteLog.class));
     next.of(LogEffect.Apply.class).forEach(apply -> handedOut.addAll(apply.entries()));
+    confirmedReads.addAll(next.of(ReadEffect.ReadReady.class));
     loads.addAll(next.of(LogEffect.LoadLog.class));
     effects = next;
     return next;

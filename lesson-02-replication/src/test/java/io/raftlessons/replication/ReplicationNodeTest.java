@@ -11,6 +11,7 @@ import io.raftlessons.core.Role;
 import io.raftlessons.core.StepObserver;
 import io.raftlessons.course.Bugs;
 import io.raftlessons.course.Exercise;
+import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
 import io.raftlessons.wire.Entry;
@@ -40,6 +41,8 @@ class ReplicationNodeTest {
   @Test
   void applyReturnsTheIndexAndTheResultAfterTheCommit() throws IOException {
     NodeFixture f = new NodeFixture(3).leadSettled();
+    HarmlessFailure.throwIfSetUpFailed(
+        f.node.indexes().lastLogIndex() == 0, ReplicationFixture.NO_NOOP);
     CompletableFuture<Applied> a = f.apply("a");
     CompletableFuture<Applied> b = f.apply("b");
     f.host.settle();
