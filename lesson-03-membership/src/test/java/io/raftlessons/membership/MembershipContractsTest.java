@@ -49,6 +49,13 @@ class MembershipContractsTest {
     HarmlessFailure.throwIf(
         removed.latest().equals("s3"),
         "Leader s1 has committed its own removal. It appended the removal of s2, but should leave that change to its successor.");
+    MembershipFixture demoted = group(4).start().leadSettled();
+    demoted.demote("s1");
+    demoted.remove("s2");
+    demoted.replicate();
+    HarmlessFailure.throwIf(
+        !demoted.history.votes("s2"),
+        "Leader s1 has become a nonvoter. It appended the removal of s2, but should leave that change to its successor.");
   }
 
   @Points(1)
