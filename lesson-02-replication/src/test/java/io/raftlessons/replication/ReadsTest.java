@@ -125,6 +125,8 @@ class ReadsTest {
     f.replication.startRoundsWithHeartbeats();
     f.heartbeat();
     long earlierRound = f.replication.newestReadRound();
+    // A cautious solution of an earlier exercise may have committed less than entry 2.
+    long committed = f.replication.commitIndex();
     f.read(8);
     f.answersRound("s2", earlierRound);
     f.answersRound("s3", earlierRound);
@@ -132,7 +134,10 @@ class ReadsTest {
         f, "s2 and s3 answered a round that a heartbeat began before read 8.", List.of(7L));
     f.answersRound("s2", earlierRound + 1);
     f.answersRound("s3", earlierRound + 1);
-    assertReadIndex(f, "A read arrived when two of three entries were committed.", 2);
+    assertReadIndex(
+        f,
+        "A read arrived when s1 had three entries and commitIndex " + committed + ".",
+        committed);
     assertConfirmed(f, "s2 and s3 answered the round of read 8.", List.of(7L, 8L));
     HarmlessFailure.throwFirstOf(tooCautious);
   }
