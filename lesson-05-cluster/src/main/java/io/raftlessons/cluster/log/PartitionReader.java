@@ -250,8 +250,8 @@ final class PartitionReader {
       return;
     }
     if (request == null && !listener.isReady()) {
-      return; // The opener of a segment reads records too, even before the partition has begun
-      // here.
+      // The opener of a segment also reads records, even before the partition has begun here.
+      return;
     }
     if (records.getRecordsCount() == 0 && (request == null || !request.wasSentTo(from))) {
       return; // a late answer to an empty question
