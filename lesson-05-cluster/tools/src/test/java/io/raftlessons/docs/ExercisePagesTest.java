@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -37,6 +38,17 @@ class ExercisePagesTest {
         .containsPattern("]\\(\\.\\./figures/(exercises|book)/")
         .contains("## Your turn", "## What production does")
         .containsSubsequence("## Questions", "<details>", "<details>");
+  }
+
+  @Test
+  void headingOfEachExerciseHasTheTitleThatLabPrints() throws IOException {
+    for (Lesson lesson : Lesson.all()) {
+      for (Assignment exercise : Assignment.of(lesson)) {
+        assertThat(Files.readAllLines(lesson.directory().resolve(exercise.place())))
+            .filteredOn(line -> line.startsWith("#"))
+            .contains("### Exercise " + exercise.id() + ": " + exercise.title());
+      }
+    }
   }
 
   @ParameterizedTest
