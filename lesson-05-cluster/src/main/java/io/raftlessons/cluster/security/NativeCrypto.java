@@ -8,6 +8,7 @@ import io.raftlessons.cluster.config.ClusterConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.Security;
 import org.eclipse.jetty.util.IO;
 import org.slf4j.LoggerFactory;
 
@@ -54,6 +55,11 @@ public final class NativeCrypto {
   private static String install() {
     if ("false".equalsIgnoreCase(System.getProperty(PROPERTY))) {
       return FALLBACK + PROPERTY + " is false";
+    }
+    String preferred = Security.getProperty("security.provider.1");
+    if (!"SUN".equals(preferred)) {
+      // An operator may have to use this provider, for example to comply with FIPS.
+      return FALLBACK + "java.security prefers " + preferred;
     }
     try {
       if (!isSupported()) {

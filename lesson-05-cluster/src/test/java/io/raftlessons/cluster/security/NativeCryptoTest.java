@@ -69,6 +69,17 @@ class NativeCryptoTest {
   }
 
   @Test
+  void providerThatTheOperatorHasPutFirstStaysFirst() throws Exception {
+    Path file =
+        Files.writeString(
+            directory.resolve("java.security"),
+            "security.provider.1=SunJCE\nsecurity.provider.5=SUN\n");
+
+    assertThat(run(TLS, "-Djava.security.properties=" + file))
+        .contains("java.security prefers SunJCE", WITHOUT_PROVIDER);
+  }
+
+  @Test
   void nodeWithoutTlsLoadsNoNativeCodeEvenIfTheRuntimeLacksProviders() throws Exception {
     assertThat(run(Map.of(), "--limit-modules=java.se,jdk.management,jdk.unsupported"))
         .contains(WITHOUT_PROVIDER)
