@@ -9,6 +9,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.Security;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.eclipse.jetty.util.IO;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +29,10 @@ public final class NativeCrypto {
   /** The provider's property for the directory into which it unpacks its native code. */
   private static final String DIRECTORY = "com.amazon.corretto.crypto.provider.tmpdir";
 
+  /** The first providers in the JDK's own {@code java.security}, which do all the work of TLS. */
+  private static final List<String> JDK_PROVIDERS =
+      List.of("SUN", "SunRsaSign", "SunEC", "SunJSSE", "SunJCE");
+
   private static final String FALLBACK = "the JDK's crypto providers, because ";
 
   private NativeCrypto() {}
@@ -33,10 +40,20 @@ public final class NativeCrypto {
   /**
    * Keeps the JDK from loading the native code without the checks of {@link #installFor}. A Java
    * runtime that lacks one of its own providers, as {@code jlink} builds it, searches for that
-   * provider by creating each one on the class path.
+   * provider by creating each one on the class path. Does nothing if the operator has listed the
+   * Corretto provider in {@code java.security}.
    */
   public static void preventImplicitLoading() {
-    System.setProperty(IGNORE_JAR, "true");
+    if (configuredProviders().noneMatch(name -> name.contains("AmazonCorrettoCryptoProvider"))) {
+      System.setProperty(IGNORE_JAR, "true");
+    }
+  }
+
+  /** Returns the names of the providers in {@code java.security}, without creating a provider. */
+  private static Stream<String> configuredProviders() {
+    return Stream.iterate(1, rank -> rank + 1)
+        .map(rank -> Security.getProperty("security.provider." + rank))
+        .takeWhile(Objects::nonNull);
   }
 
   /**
@@ -53,13 +70,14 @@ public final class NativeCrypto {
 
   /** Installs the provider if possible, and returns a description of the provider in use. */
   private static String install() {
+    List<String> preferred = configuredProviders().limit(JDK_PROVIDERS.size()).toList();
+    if (!preferred.equals(JDK_PROVIDERS)) {
+      // The Corretto provider would outrank the operator's choice, such as a provider for FIPS.
+      return "the crypto providers that are configured in java.security, beginning with "
+          + preferred;
+    }
     if ("false".equalsIgnoreCase(System.getProperty(PROPERTY))) {
       return FALLBACK + PROPERTY + " is false";
-    }
-    String preferred = Security.getProperty("security.provider.1");
-    if (!"SUN".equals(preferred)) {
-      // An operator may have to use this provider, for example to comply with FIPS.
-      return FALLBACK + "java.security prefers " + preferred;
     }
     try {
       if (!isSupported()) {

@@ -7,6 +7,8 @@ import io.raftlessons.cluster.config.ConfigLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.Security;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import javax.crypto.Cipher;
@@ -68,15 +70,26 @@ class NativeCryptoTest {
     assertThat(run(TLS, option)).contains("TLS uses the JDK's", reason, WITHOUT_PROVIDER);
   }
 
-  @Test
-  void providerThatTheOperatorHasPutFirstStaysFirst() throws Exception {
-    Path file =
-        Files.writeString(
-            directory.resolve("java.security"),
-            "security.provider.1=SunJCE\nsecurity.provider.5=SUN\n");
+  @ParameterizedTest
+  @CsvSource({
+    "1, SunJCE,                       false",
+    "2, BC,                           false",
+    "1, AmazonCorrettoCryptoProvider, true"
+  })
+  void nodeUsesTheProviderThatTheOperatorHasConfigured(int rank, String provider, boolean loaded)
+      throws Exception {
+    assumeGlibc();
+    List<String> providers =
+        new ArrayList<>(List.of("SUN", "SunRsaSign", "SunEC", "SunJSSE", "SunJCE"));
+    providers.add(rank - 1, provider);
+    List<String> lines = new ArrayList<>();
+    for (int i = 0; i < providers.size(); i++) {
+      lines.add("security.provider." + (i + 1) + "=" + providers.get(i));
+    }
+    Path file = Files.write(directory.resolve("java.security"), lines);
 
     assertThat(run(TLS, "-Djava.security.properties=" + file))
-        .contains("java.security prefers SunJCE", WITHOUT_PROVIDER);
+        .contains("configured in java.security", "cipher=" + provider + " loaded=" + loaded);
   }
 
   @Test
