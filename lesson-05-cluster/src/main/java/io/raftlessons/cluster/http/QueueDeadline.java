@@ -8,11 +8,12 @@ import java.util.function.LongSupplier;
  * Decides whether a request has waited too long in the queues of the ingress. Only the time of the
  * current outage counts, so a node that is only busy refuses nothing.
  *
- * <p>The deadline needs no timer. A request that is not overdue keeps its turn for at most one
- * request timeout, and an overdue request is refused at once. Turns are given in order, so each
- * request ends within twice the timeout, as all requests before it did. Thread-safe.
+ * <p>The queue needs no timer. A request that is overdue at its turn is refused at once, and any
+ * other request ends at most one request timeout after it becomes overdue. Turns are given in
+ * order, so each request ends within twice the timeout, as all requests before it did. Thread-safe.
  */
 public final class QueueDeadline {
+  private final long timeoutNanos;
   private final long limitNanos;
   private final BooleanSupplier knowsLeader;
   private final LongSupplier nanoTime;
@@ -25,8 +26,9 @@ public final class QueueDeadline {
    */
   public QueueDeadline(
       Duration requestTimeout, BooleanSupplier knowsLeader, LongSupplier nanoTime) {
+    timeoutNanos = requestTimeout.toNanos();
     // The last quarter is the time for noticing the outage and for refusing a long queue.
-    limitNanos = requestTimeout.toNanos() * 3 / 4;
+    limitNanos = timeoutNanos * 3 / 4;
     this.knowsLeader = knowsLeader;
     this.nanoTime = nanoTime;
     leaderSeenAt = nanoTime.getAsLong();
@@ -46,12 +48,21 @@ public final class QueueDeadline {
     return isKnown;
   }
 
-  /** Returns whether a request that has arrived at this time must stop waiting for a leader. */
+  /** Returns whether a request that has arrived at this time must start no further step. */
   public boolean isOverdue(long arrivalNanos) {
+    return nanosWithoutLeader(arrivalNanos) >= limitNanos;
+  }
+
+  /** Returns whether a request that has arrived at this time must also give up a running step. */
+  public boolean hasExpired(long arrivalNanos) {
+    return nanosWithoutLeader(arrivalNanos) >= limitNanos + timeoutNanos;
+  }
+
+  private long nanosWithoutLeader(long arrivalNanos) {
     if (observeLeader()) {
-      return false;
+      return 0;
     }
     long now = nanoTime.getAsLong();
-    return Math.min(now - arrivalNanos, now - leaderSeenAt) >= limitNanos;
+    return Math.min(now - arrivalNanos, now - leaderSeenAt);
   }
 }

@@ -14,7 +14,7 @@ import org.eclipse.jetty.util.thread.Scheduler;
  * @param arrivalNanos when the request began to wait at this node
  */
 record LeaderWait(QueueDeadline deadline, long arrivalNanos, Scheduler scheduler) {
-  /** The time between two checks whether a running read is overdue. */
+  /** The time between two checks whether a running read has expired. */
   private static final long CHECK_MILLIS = 100;
 
   boolean isOverdue() {
@@ -35,23 +35,23 @@ record LeaderWait(QueueDeadline deadline, long arrivalNanos, Scheduler scheduler
   }
 
   /**
-   * Starts a read of registered services, and fails it as soon as the request is overdue. The
+   * Starts a read of registered services, and fails it as soon as the request has expired. The
    * read's own time limit follows from the election timeout, and may exceed the request timeout.
    */
   <T> CompletableFuture<T> read(Supplier<CompletableFuture<T>> read) {
     CompletableFuture<T> answer = call(read);
-    failWhenOverdue(answer);
+    failWhenExpired(answer);
     return answer;
   }
 
-  private void failWhenOverdue(CompletableFuture<?> answer) {
+  private void failWhenExpired(CompletableFuture<?> answer) {
     if (answer.isDone()) {
       return;
     }
-    if (isOverdue()) {
+    if (deadline.hasExpired(arrivalNanos)) {
       answer.completeExceptionally(refusal());
     } else {
-      scheduler.schedule(() -> failWhenOverdue(answer), CHECK_MILLIS, TimeUnit.MILLISECONDS);
+      scheduler.schedule(() -> failWhenExpired(answer), CHECK_MILLIS, TimeUnit.MILLISECONDS);
     }
   }
 

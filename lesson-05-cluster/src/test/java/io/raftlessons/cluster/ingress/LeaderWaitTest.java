@@ -60,6 +60,16 @@ class LeaderWaitTest {
   }
 
   @Test
+  void runningReadOutlastsAnElectionThatTakesLongerThanTheRequestTimeout() {
+    CompletableFuture<String> reply = new CompletableFuture<>();
+    CompletableFuture<String> read = arrive().read(() -> reply);
+    now += TIMEOUT * 3 / 2;
+    timers.remove().run();
+    reply.complete("answer");
+    assertThat(read).isCompletedWithValue("answer");
+  }
+
+  @Test
   void slowReadFailsOnlyWithoutALeader() {
     knowsLeader = true;
     CompletableFuture<String> read = arrive().read(CompletableFuture::new);
@@ -68,7 +78,7 @@ class LeaderWaitTest {
     assertThat(read).isNotDone();
 
     knowsLeader = false;
-    now += TIMEOUT;
+    now += 2 * TIMEOUT;
     timers.remove().run();
     assertThat(read).isCompletedExceptionally();
     assertThat(timers).isEmpty();
