@@ -184,15 +184,28 @@ class ServiceCallsTest {
   void callThatIsCreatedAgainAfterItsInputWasDiscardedGetsTheOutputOfItsHandler() {
     CompletableFuture<ServiceCalls.Output> output = call();
     failAttempt(Outcome.PERHAPS_DONE);
-    Failure.Builder discarded =
-        Failure.newBuilder().setCode(408).setMessage("the client did not send the whole input");
-    end(OutputCommand.newBuilder().setFailure(discarded).build());
+    discardInput();
     accept();
     assertThat(output).isNotDone();
 
     OutputCommand said = OutputCommand.newBuilder().setName("said").build();
     end(said);
     assertThat(output).isCompletedWithValue(new ServiceCalls.Output("Greeter", "greet", said, 0));
+  }
+
+  @Test
+  void callWhoseInputStaysDiscardedEndsWithError408() {
+    CompletableFuture<ServiceCalls.Output> output = call();
+    accept();
+    discardInput();
+    assertThat(output)
+        .isCompletedWithValueMatching(ended -> ended.command().getFailure().getCode() == 408);
+  }
+
+  private void discardInput() {
+    Failure.Builder discarded =
+        Failure.newBuilder().setCode(408).setMessage("the client did not send the whole input");
+    end(OutputCommand.newBuilder().setFailure(discarded).build());
   }
 
   private void end(OutputCommand output) {
