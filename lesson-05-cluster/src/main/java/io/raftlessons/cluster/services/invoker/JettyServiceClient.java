@@ -393,9 +393,10 @@ public final class JettyServiceClient implements ServiceClient, AutoCloseable {
 
     @Override
     public void abort() {
-      request.abort(new IOException("the attempt has ended"));
+      boolean wasOpen = request.abort(new IOException("the attempt has ended")).getNow(true);
       Connection connection = request.getConnection();
-      if (connection != null) {
+      // A finished request has returned its connection to the pool, and another call may use it.
+      if (wasOpen && connection != null) {
         connection.close(); // It may be dead, or the service may still send.
       }
     }

@@ -33,6 +33,7 @@ class JettyServiceClientTest {
   private static final int DATA = 0;
   private static final int HEADERS = 1;
   private static final int SETTINGS = 4;
+  private static final int PING = 6;
   private static final int WINDOW_UPDATE = 8;
   private static final int END_STREAM = 1;
   private static final int END_HEADERS = 4;
@@ -251,6 +252,40 @@ class JettyServiceClientTest {
         assertThat(second.getPort()).isNotEqualTo(dead.getPort());
       }
     }
+  }
+
+  @Test
+  void abortOfAFinishedCallSparesTheNextCallOnItsConnection() throws Exception {
+    CompletableFuture<String> firstEnded = new CompletableFuture<>();
+    ServiceClient.Stream first = open(client, firstEnded::complete);
+    try (Socket socket = acceptRequest()) {
+      first.endRequest();
+      socket.getOutputStream().write(http2Frame(HEADERS, END_HEADERS, 1, STATUS_200));
+      socket.getOutputStream().write(http2Frame(DATA, END_STREAM, 1));
+      assertThat(firstEnded.get(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)).isEmpty();
+      // The client answers the ping after it has returned the connection to its pool.
+      socket.getOutputStream().write(http2Frame(PING, 0, 0, new int[8]));
+      skipThrough(PING, socket);
+      CompletableFuture<String> secondEnded = new CompletableFuture<>();
+      open(client, secondEnded::complete);
+      skipThrough(HEADERS, socket);
+
+      first.abort();
+
+      socket.getOutputStream().write(http2Frame(HEADERS, END_HEADERS | END_STREAM, 3, STATUS_200));
+      assertThat(secondEnded.get(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)).isEmpty();
+    }
+  }
+
+  /** Skips frames up to and including the next frame of a type. */
+  private static void skipThrough(int wantedType, Socket socket) throws IOException {
+    DataInputStream in = new DataInputStream(socket.getInputStream());
+    int type;
+    do {
+      int length = in.readUnsignedByte() << 16 | in.readUnsignedShort();
+      type = in.readUnsignedByte();
+      in.skipNBytes(5L + length); // the flags, the stream and the payload
+    } while (type != wantedType);
   }
 
   @Test
