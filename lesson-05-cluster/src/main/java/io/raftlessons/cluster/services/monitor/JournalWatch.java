@@ -137,11 +137,11 @@ final class JournalWatch {
       Map<String, Long> bytes = new TreeMap<>();
       holders.forEach(calls -> bytes.put(calls.handler(), calls.bytes()));
       return Optional.of(
-          "%s. The most room is held by %s; the field 'journals' of GET /health has the sizes. Send fewer or smaller calls, or restart all nodes with a larger --heap"
+          "%s. The most room is held by %s; the field 'journals' of GET /health has the sizes. Send fewer or smaller calls, or restart all nodes, one at a time, with a larger --heap"
               .formatted(state, LargestHolders.names(bytes)));
     }
     return Optional.of(
-        "%s. The room is held by %s. %s'cluster invocations SERVICE' lists the calls. Let them continue, end some with 'cluster invocations ID --kill', or restart all nodes with a larger --heap"
+        "%s. The room is held by %s. %s'cluster invocations SERVICE' lists the calls. Let them continue, end some with 'cluster invocations ID --kill', or restart all nodes, one at a time, with a larger --heap"
             .formatted(
                 state,
                 list(holders),

@@ -79,7 +79,7 @@ final class StuckCalls {
     blocked.forEach(
         (limit, handlers) ->
             problems.add(
-                "calls of %s wait, because they have reached the limit for %s. %s, or restart all nodes with a larger 'heap'. When there is room, the calls continue within about a minute"
+                "calls of %s wait, because they have reached the limit for %s. %s, or restart all nodes, one at a time, with a larger 'heap'. When there is room, the calls continue within about a minute"
                     .formatted(names(handlers.elementSet()), limit.subject(), limit.remedy())));
     if (!paused.isEmpty()) {
       problems.add(
