@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -222,11 +223,26 @@ public final class JettyServiceClient implements ServiceClient, AutoCloseable {
                         .put("accept", PROTOCOL)
                         .put("x-restate-invocation-id", id))
             .body(body)
+            .onRequestFailure(JettyServiceClient::closeIfAborted)
+            .onResponseFailure(
+                (response, failure) -> closeIfAborted(response.getRequest(), failure))
             .onResponseHeaders(response -> listener.started(response.getStatus()))
             .onResponseContentSource((response, source) -> read(source, listener, end));
     // Jetty reports the result only when the request has ended, too.
     return new JettyStream(
         request, body, result -> end.accept(reasonOf(result)), new AtomicBoolean());
+  }
+
+  /**
+   * Closes the connection of an aborted request, because the connection may be dead or the service
+   * may still send. Jetty reports the failure before it returns the connection to the pool. A later
+   * close could hit another call, whose closure would then run twice.
+   */
+  private static void closeIfAborted(Request request, Throwable failure) {
+    Connection connection = request.getConnection();
+    if (failure instanceof CancellationException && connection != null) {
+      connection.close();
+    }
   }
 
   private Request request(Deployment deployment, String uri) {
@@ -393,12 +409,7 @@ public final class JettyServiceClient implements ServiceClient, AutoCloseable {
 
     @Override
     public void abort() {
-      boolean wasOpen = request.abort(new IOException("the attempt has ended")).getNow(true);
-      Connection connection = request.getConnection();
-      // A finished request has returned its connection to the pool, and another call may use it.
-      if (wasOpen && connection != null) {
-        connection.close(); // It may be dead, or the service may still send.
-      }
+      request.abort(new CancellationException("the attempt has ended"));
     }
   }
 }

@@ -34,6 +34,7 @@ class JettyServiceClientTest {
   private static final int HEADERS = 1;
   private static final int SETTINGS = 4;
   private static final int PING = 6;
+  private static final int GOAWAY = 7;
   private static final int WINDOW_UPDATE = 8;
   private static final int END_STREAM = 1;
   private static final int END_HEADERS = 4;
@@ -273,6 +274,26 @@ class JettyServiceClientTest {
       first.abort();
 
       socket.getOutputStream().write(http2Frame(HEADERS, END_HEADERS | END_STREAM, 3, STATUS_200));
+      assertThat(secondEnded.get(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)).isEmpty();
+    }
+  }
+
+  @Test
+  void callThatBeginsDuringAnAbortGetsAnotherConnection() throws Exception {
+    CompletableFuture<String> secondEnded = new CompletableFuture<>();
+    ServiceClient.Stream first = open(client, reason -> open(client, secondEnded::complete));
+    try (Socket aborted = acceptRequest()) {
+      // Once it has answered the ping, the client has sent all of its request so far.
+      aborted.getOutputStream().write(http2Frame(PING, 0, 0, new int[8]));
+      skipThrough(PING, aborted);
+
+      first.abort();
+
+      skipThrough(GOAWAY, aborted);
+      assertThat(secondEnded).isNotDone();
+    }
+    try (Socket socket = acceptRequest()) {
+      socket.getOutputStream().write(http2Frame(HEADERS, END_HEADERS | END_STREAM, 1, STATUS_200));
       assertThat(secondEnded.get(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)).isEmpty();
     }
   }
