@@ -294,10 +294,10 @@ class AppendEntriesTest {
       f.append(4, 1, 1, 5);
     } catch (IllegalArgumentException e) {
       throw new AssertionError(
-          f.got() + "\nIt called commitUpTo, but should keep its commitIndex.", e);
+          f.got() + "\nIt called commitUpTo, but should do so only if the index rises.", e);
     }
+    // The index may rise, because entries 4 and 5 came from this leader.
     expectAtLeast(f.got(), "Its commitIndex", f.replication.commitIndex(), before);
-    commits(3, f.got());
     HarmlessFailure.throwFirstOf(tooCautious);
   }
 

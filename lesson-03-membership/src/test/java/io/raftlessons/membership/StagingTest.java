@@ -467,12 +467,30 @@ class StagingTest {
     checkShrinkingRounds(1);
   }
 
+  /** This test has no points, because the contract of exercise 3.4 allows a longer wait. */
+  @Test
+  void shortRoundIsEnoughForAVoteWhileTheLogGrows() {
+    assertThat(afterShrinkingRounds(0).history.votes("s4")).isTrue();
+    assertThat(afterShrinkingRounds(1).history.votes("s4")).isTrue();
+  }
+
+  private static void checkShrinkingRounds(int surplus) {
+    MembershipFixture busy = afterShrinkingRounds(surplus);
+    busy.hasAll("s4");
+    HarmlessFailure.throwIf(
+        !busy.history.votes("s4"),
+        "s4 "
+            + (surplus == 0 ? "reached" : "passed")
+            + " the ends of its rounds in 10 s, 1 s and 0.1 s, and then got the whole log.\n"
+            + "s1 lets s4 wait, but should judge that s4 has caught up.");
+  }
+
   /**
    * Plays the rounds of page 3.4, in which the newcomer never has the very last entry.
    *
    * @param surplus how many entries the newcomer acknowledges beyond the end of each round
    */
-  private static void checkShrinkingRounds(int surplus) {
+  private static MembershipFixture afterShrinkingRounds(int surplus) {
     MembershipFixture busy = group(3).start().leadSettled();
     addWithoutEntries(busy, List.of("s4"));
     for (long millis : new long[] {10_000, 1_000, 100}) {
@@ -489,12 +507,7 @@ class StagingTest {
       busy.pass(millis * MS);
       busy.has("s4", end + surplus);
     }
-    HarmlessFailure.throwIf(
-        !busy.history.votes("s4"),
-        "The log grows, and s4 "
-            + (surplus == 0 ? "reached" : "passed")
-            + " the ends of its rounds in 10 s, 1 s and 0.1 s.\n"
-            + "s1 lets s4 wait, but should judge that s4 has caught up.");
+    return busy;
   }
 
   @Test
