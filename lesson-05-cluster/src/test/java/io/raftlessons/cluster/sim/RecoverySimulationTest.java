@@ -21,7 +21,7 @@ class RecoverySimulationTest {
 
   @Test
   void noOtherSurvivorKeepsAllThatTheChosenOneKeepsAndMore(TestInfo test) {
-    SeededRuns.simulate(test, new RecoveryScenario(), 100)
+    SeededRuns.simulate(test, new RecoveryScenario(), 150)
         .ifPresent(reach -> assertThat(SITUATIONS).allMatch(counter -> reach.of(counter) > 0));
   }
 }
