@@ -218,8 +218,9 @@ class TracePageBrowserTest {
     show(written(new ReplicationTraces(), "figure8", "figure8"), "");
     for (int width : List.of(1280, 360)) {
       page.setViewportSize(width, 720);
-      page.evaluate("layout(); draw(true)");
-      assertThat(page.locator("#win").evaluate(UNREADABLE_TEXTS)).isEqualTo(List.of());
+      // One script draws and measures, because a late resize event draws only the visible rows.
+      assertThat(page.evaluate("layout(); draw(true); (" + UNREADABLE_TEXTS + ")($('win'))"))
+          .isEqualTo(List.of());
     }
     page.setViewportSize(620, 720);
     page.evaluate("layout()");
