@@ -294,6 +294,12 @@ public final class Capacity {
     return (double) (stateBytes() - uncounted + keys.bytesTakenFrom(now.bytes())) / now.bytes();
   }
 
+  /** Returns the bytes of the journals and outputs that count towards {@link #ratio}. */
+  public long callBytes() {
+    long running = limit().journalsHaveOwnRoom() ? 0 : state.running().getAsLong();
+    return running + state.ended().getAsLong();
+  }
+
   /** Returns a value of {@link #ratio} without the calls that have not ended. */
   private double ratioWithoutRunningCalls(double ratio) {
     Limit now = limit();

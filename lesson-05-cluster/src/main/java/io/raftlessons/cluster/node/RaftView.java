@@ -203,7 +203,8 @@ record RaftView(
 
   private String withDataHolders(String warning) {
     long builtInBytes = node.capacity().stateBytes() - node.machine().services().heapBytes();
-    return warning + ". The most data is stored by " + calls().state().dataHolders(builtInBytes);
+    String holders = calls().state().dataHolders(builtInBytes, node.capacity().callBytes());
+    return warning + ". The most room is held by " + holders;
   }
 
   /**

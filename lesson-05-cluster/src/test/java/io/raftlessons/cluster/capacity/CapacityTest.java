@@ -64,6 +64,14 @@ class CapacityTest {
         .contains("up to 8 MiB", "node-3");
   }
 
+  @Test
+  void journalsHoldRoomForDataOnlyIfAHeapHasASize() {
+    running = 40 * MIB;
+    ended = MIB;
+    assertThat(clusterWith(AUTOMATIC).callBytes()).isEqualTo(ended);
+    assertThat(clusterWith(new MemoryBudget(256 * MIB)).callBytes()).isEqualTo(running + ended);
+  }
+
   private static boolean stopsHandlers(Capacity capacity) {
     ServiceCommand.Builder command = ServiceCommand.newBuilder();
     capacity.describeTo(command);

@@ -168,7 +168,7 @@ class ThreeNodesTest {
       assertThat(refusal.statusCode()).isEqualTo(507);
       assertThat(refusal.body()).contains("% full", "Delete data, or restart the nodes");
     }
-    assertThat(cluster.run("doctor").out()).contains("% full", "stored by the built-in services");
+    assertThat(cluster.run("doctor").out()).contains("% full", "held by the built-in services");
 
     String fingerprint = cluster.status().path("fingerprint").asString();
     long term = cluster.view(1).orElseThrow().path("term").asLong();

@@ -54,10 +54,16 @@ public record StateReport(Map<String, Long> bytesByService, long limitBytes) {
             LargestHolders.names(bytesByService)));
   }
 
-  /** Returns the names of the services that store the most data, including the built-in ones. */
-  public String dataHolders(long builtInBytes) {
+  /**
+   * Returns the names of the largest holders of the room for data.
+   *
+   * @param builtInBytes the data of the built-in services
+   * @param callBytes the journals and outputs that share the room with the data
+   */
+  public String dataHolders(long builtInBytes, long callBytes) {
     Map<String, Long> all = new TreeMap<>(bytesByService);
     all.put("the built-in services", builtInBytes);
+    all.put("the journals and outputs of calls", callBytes);
     return LargestHolders.names(all);
   }
 }

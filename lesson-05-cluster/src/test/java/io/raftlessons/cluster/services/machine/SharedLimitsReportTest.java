@@ -110,8 +110,14 @@ class SharedLimitsReportTest {
   @Test
   void builtInServicesAreNamedOnlyIfTheyHoldMuchOfTheData() {
     store("Counter", "add", 50);
-    assertThat(scan().state().dataHolders(1_000)).isEqualTo("Counter");
-    assertThat(scan().state().dataHolders(LIMIT)).isEqualTo("Counter, the built-in services");
+    assertThat(scan().state().dataHolders(1_000, 0)).isEqualTo("Counter");
+    assertThat(scan().state().dataHolders(LIMIT, 0)).isEqualTo("Counter, the built-in services");
+  }
+
+  @Test
+  void builtInServicesAreNotNamedIfCallsFillTheRoomForData() {
+    assertThat(scan().state().dataHolders(1_000, LIMIT))
+        .isEqualTo("the journals and outputs of calls");
   }
 
   @Test
