@@ -284,6 +284,7 @@ class SendingTest {
           lastDeleted(each),
           each.deletable());
     }
+    checkSnapshotThatIsFinishedAfterANewerOne();
     HarmlessFailure.throwIf(
         f.log.boundary() < meta.getIndex(),
         "The leader keeps entries that are in the snapshot which it sends. It must delete them.");
@@ -292,6 +293,20 @@ class SendingTest {
           lastDeleted(each) < each.deletable(),
           each.situation() + "\ns1 keeps entry " + each.deletable() + ", but should delete it.");
     }
+  }
+
+  /** An older snapshot is useless as a fallback without the log after its last entry. */
+  private static void checkSnapshotThatIsFinishedAfterANewerOne() {
+    SnapshotsFixture follower = start(1, 1, 1, 1, 1);
+    follower.append(4, 6, 1, 6);
+    follower.step(s -> follower.replication.applied(s, 6));
+    follower.taken(SnapshotsFixture.meta(6, 1), 5);
+    follower.taken(SnapshotsFixture.meta(3, 1), 1);
+    expectAtMost(
+        "s1 had a snapshot up to entry 6, and then finished one up to entry 3 with 1 trailing entry.",
+        "The last entry that s1 has deleted",
+        follower.log.boundary(),
+        2);
   }
 
   /**
