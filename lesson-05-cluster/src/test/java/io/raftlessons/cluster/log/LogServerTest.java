@@ -149,10 +149,10 @@ class LogServerTest {
         "The number of copies of seg1",
         server.copy("seg1").stream().count(),
         0);
-    checkSegmentsOfPastPresentAndFuture();
+    checkSegmentsOfPastAndPresent();
   }
 
-  private void checkSegmentsOfPastPresentAndFuture() {
+  private void checkSegmentsOfPastAndPresent() {
     server.chainChanged(step, 0, chain(5, segment("seg2", 1, "b", "b", "c")));
     storedBy(store("seg1", 1, 1));
     expect(
@@ -166,13 +166,16 @@ class LogServerTest {
         "The number of copies of seg2",
         server.copy("seg2").stream().count(),
         0);
+  }
+
+  /** This test has no points, because the contract of exercise 5.2 allows a needless refusal. */
+  @Test
+  void writerWithANewerChainMayBeginASegment() {
+    server.chainChanged(step, 0, chain(5, segment("seg2", 1, "b", "b", "c")));
     Store ofNewLeader = Store.newBuilder().setChainVersion(6).setBase(3).setFirst(3).build();
     Stored answer =
         storedBy(SegmentMessage.newBuilder().setSegment("seg4").setStore(ofNewLeader).build());
-    HarmlessFailure.throwIf(
-        answer.getState() == Stored.State.SEALED,
-        "A node knows version 5 of the chain. A writer that has read version 6 began a segment.\n"
-            + "The node answered SEALED, but should not stop a segment that has yet to enter the chain.");
+    assertThat(answer.getState()).isEqualTo(Stored.State.OPEN);
   }
 
   @Points(1)
