@@ -9,6 +9,7 @@ import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.BufferUtil;
 import org.eclipse.jetty.util.Callback;
 
 /**
@@ -40,6 +41,9 @@ public final class BodyBuffer extends Handler.Wrapper {
     private final Callback callback;
     private final ByteArrayOutputStream body = new ByteArrayOutputStream();
 
+    /** Number of bytes received, including those that were discarded. */
+    private long received;
+
     /** Whether the next handler has read the body. */
     private boolean taken;
 
@@ -50,8 +54,10 @@ public final class BodyBuffer extends Handler.Wrapper {
     }
 
     void fill() {
-      boolean last = getLength() > maxBytes;
-      while (!last && body.size() <= maxBytes) {
+      // Read up to twice the limit, as the ingress does. Closing a connection with unread bytes
+      // resets it, and the client would never see the error message.
+      boolean last = getLength() > 2 * maxBytes;
+      while (!last && received <= 2 * maxBytes) {
         Content.Chunk chunk = getWrapped().read();
         if (chunk == null) {
           getWrapped().demand(this::fill);
@@ -61,9 +67,10 @@ public final class BodyBuffer extends Handler.Wrapper {
           refuse(chunk.getFailure() instanceof TimeoutException);
           return;
         }
-        byte[] bytes = new byte[chunk.remaining()];
-        chunk.getByteBuffer().get(bytes);
-        body.writeBytes(bytes);
+        received += chunk.remaining();
+        if (body.size() <= maxBytes) {
+          body.writeBytes(BufferUtil.toArray(chunk.getByteBuffer()));
+        }
         last = chunk.isLast();
         chunk.release();
       }

@@ -155,4 +155,22 @@ class SlowAdminClientsTest {
     assertThat(answer(send(chunked + "4001\r\n" + "a".repeat(0x4001) + "\r\n0\r\n\r\n")))
         .startsWith("HTTP/1.1 413 ");
   }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void tooLargeBodyIsRefusedWithoutClosingTheConnectionWhileTheClientSends(boolean chunked)
+      throws IOException {
+    start(false, LONG);
+    String framing =
+        chunked ? "Transfer-Encoding: chunked\r\n\r\n4e20\r\n" : "Content-Length: 20000\r\n\r\n";
+    Socket client = send("POST /echo" + HOST + framing + "a".repeat(17_000));
+    // A server that does not wait for the rest of the body answers the client in the meantime.
+    assertThat(answer(send("GET /cluster" + CLOSE))).startsWith("HTTP/1.1 200 ");
+    assertThat(answer(send("GET /health" + CLOSE))).startsWith("HTTP/1.1 200 ");
+
+    String rest = "a".repeat(3_000) + (chunked ? "\r\n0\r\n\r\n" : "");
+    client.getOutputStream().write((rest + "GET /health" + CLOSE).getBytes(US_ASCII));
+
+    assertThat(answer(client)).startsWith("HTTP/1.1 413 ").contains("HTTP/1.1 200 ");
+  }
 }
