@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
  * may be there, but only as a whole.
  */
 @Tag("slow")
+@Tag("simulation")
 class SegmentedLogStoreFaultsTest {
   private static final int SEEDS = 3;
 

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
  * each event, the test checks the rules of thesis chapter 4.
  */
 @Tag("slow")
+@Tag("simulation")
 class ChangeExplorationTest {
   private static final int DEPTH = 5;
 

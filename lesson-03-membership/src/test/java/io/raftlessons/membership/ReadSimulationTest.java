@@ -14,6 +14,7 @@ import org.junit.jupiter.api.TestInfo;
  * Simulates lease reads with drifting clocks. The reads must be correct if the drift is within the
  * configured limit. With a larger drift, the simulation must find stale reads.
  */
+@Tag("simulation")
 class ReadSimulationTest {
   private static final long SEEDS = 60;
 

@@ -37,6 +37,7 @@ import org.slf4j.LoggerFactory;
  * missing. The store must also continue to work.
  */
 @Tag("slow")
+@Tag("simulation")
 class FileSnapshotStoreFaultsTest {
   private static final int SEEDS = 2;
   private static final List<CrashMode> DICE = List.of(CrashMode.TORN, CrashMode.REORDERED);

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Keeps the columns of PlainRaft and TunedRaft in the table of costs true. */
+@Tag("variants")
 class OurCostsTest {
   private static final Implementation TUNED_2 = Implementation.of(TunedRaft::new);
   private static final Implementation TUNED_5 =

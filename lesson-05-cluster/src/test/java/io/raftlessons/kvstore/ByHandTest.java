@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Starts kvstore with plain {@code java} commands, as by-hand.md does. */
 @Tag("slow")
+@Tag("cluster")
 class ByHandTest {
   private static final Duration PATIENCE = Duration.ofSeconds(90);
 

@@ -7,6 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
 
 @Tag("slow")
+@Tag("cluster")
 class KnownBugsTest {
   @ParameterizedTest(name = "{0}")
   @CsvFileSource(resources = "/emptypage/node-bugs.txt", delimiterString = " | ")

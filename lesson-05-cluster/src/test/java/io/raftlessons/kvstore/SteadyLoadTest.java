@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
+@Tag("variants")
 class SteadyLoadTest {
   /** Long ticks make the test cheap, because a server takes at most one snapshot in 20 ticks. */
   private static final Duration TICK = Duration.ofMillis(100);

@@ -41,6 +41,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * because full points promise that the finale works.
  */
 @Tag("slow")
+@Tag("variants")
 class StudentDesignsTest {
   private static final int UNTIL_EXPIRY = 7_500; // in ticks
 

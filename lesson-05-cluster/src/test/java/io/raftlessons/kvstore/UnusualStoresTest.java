@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs kvstore with stores that cannot forget, allow no gaps, propose late, or have old data. */
+@Tag("variants")
 class UnusualStoresTest {
   private static final int UNTIL_EXPIRY = 7_500; // in ticks
 

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
  * be able to start again.
  */
 @Tag("slow")
+@Tag("simulation")
 class FileStableStoreFaultsTest {
   private static final int SEEDS = 5;
 

@@ -33,6 +33,7 @@ import org.slf4j.LoggerFactory;
  * another scope.
  */
 @Tag("slow")
+@Tag("simulation")
 class ExplorationTest {
   private static final Logger log = LoggerFactory.getLogger(ExplorationTest.class);
 

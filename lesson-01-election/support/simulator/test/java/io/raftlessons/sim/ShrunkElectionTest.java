@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests the reduction of failing runs of broken elections. */
 @Tag("slow")
+@Tag("simulation")
 class ShrunkElectionTest {
   private static final String REPEAT = "repeat with -Dsim.seed=%d";
 

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * {@code emptypage.mistakes} select variants by a regular expression.
  */
 @Tag("slow")
+@Tag("variants")
 @Tag("release")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CombinedVariantsTest {

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Measures designs other than ours. */
 @Tag("slow")
+@Tag("variants")
 @Tag("release")
 class CostsTest {
   /** Measures PlainRaft with one replacement. */

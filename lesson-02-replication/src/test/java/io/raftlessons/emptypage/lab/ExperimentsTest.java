@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * harm. A comment has no {@code harm} if the variant's story already ends in the harm.
  */
 @Tag("slow")
+@Tag("variants")
 @Tag("release")
 class ExperimentsTest {
   private static final Pattern COMMENT =

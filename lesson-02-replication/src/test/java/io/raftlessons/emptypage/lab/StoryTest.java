@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that a story shows what the servers did, in its text and in its diagram. */
 @Tag("slow")
+@Tag("variants")
 @Tag("release")
 class StoryTest {
   @Test

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that the checker passes every right design, and tells a short story for every bug. */
 @Tag("slow")
+@Tag("variants")
 class VariantsTest {
   private static Map<String, byte[]> classes = Map.of();
 

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that each mark has the evidence that it offers. */
 @Tag("slow")
+@Tag("variants")
 @Tag("release")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MarkedVariantsTest {

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
 /** Simulates servers whose steps throw errors, as they do when memory runs out. */
+@Tag("simulation")
 class ErrorsInStepsTest {
   private static final int SEEDS = 60;
 

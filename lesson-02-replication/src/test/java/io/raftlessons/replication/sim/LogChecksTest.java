@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that the simulation detects servers that break a rule of Figure 3, within a few seeds. */
 @Tag("slow")
+@Tag("simulation")
 class LogChecksTest {
   /** Breaks §5.4.1: servers vote without comparing the logs. */
   private static final Election.Factory BLIND =

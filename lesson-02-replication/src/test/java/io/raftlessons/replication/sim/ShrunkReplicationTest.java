@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the reduction of a failing run that also has clients. */
 @Tag("slow")
+@Tag("simulation")
 class ShrunkReplicationTest {
   /** A follower acknowledges entries before they are on disk. */
   private static final Replication.Factory HASTY =

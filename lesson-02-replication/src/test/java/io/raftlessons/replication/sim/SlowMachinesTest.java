@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
 /** Simulates state machines that are slower than the log. */
+@Tag("simulation")
 class SlowMachinesTest {
   private static final long MILLI = 1_000_000;
 

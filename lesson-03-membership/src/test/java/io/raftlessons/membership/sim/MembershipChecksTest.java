@@ -41,6 +41,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that the simulation of lesson 3 finds servers that break a rule, within a few seeds. */
 @Tag("slow")
+@Tag("simulation")
 class MembershipChecksTest {
   private static final int SEEDS = 300;
 

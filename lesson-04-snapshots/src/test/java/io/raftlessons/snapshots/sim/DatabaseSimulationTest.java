@@ -15,6 +15,7 @@ import org.junit.jupiter.api.TestInfo;
 
 /** Simulates durable state machines together with all faults of this lesson. */
 @Tag("slow")
+@Tag("simulation")
 @Tag(SeededRuns.TAG)
 class DatabaseSimulationTest {
   @Rule("UN-72")

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.TestInfo;
  * snapshots there.
  */
 @Tag("slow")
+@Tag("simulation")
 @Tag(SeededRuns.TAG)
 class EarlierLessonsTest {
   private static final long SEEDS = 30;

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
 /** Simulates followers with full disks or slow links, together with all other faults. */
+@Tag("simulation")
 class SlowFollowersTest {
   @Rule("UN-61")
   @Bugs("S10-log")

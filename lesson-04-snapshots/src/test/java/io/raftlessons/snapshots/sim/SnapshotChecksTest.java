@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that the simulation of lesson 4 finds servers that break a rule, within a few seeds. */
 @Tag("slow")
+@Tag("simulation")
 class SnapshotChecksTest {
   private static final int SEEDS = 100;
 

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.TestInfo;
 
 /** Simulates submit and the read with a timeout together with all faults of this lesson. */
 @Tag("slow")
+@Tag("simulation")
 class SubmitSimulationTest {
   @Test
   @Tag(SeededRuns.TAG)

@@ -35,6 +35,7 @@ import tools.jackson.databind.JsonNode;
  * The test writes the history to a file that other checkers can read.
  */
 @Tag("slow")
+@Tag("cluster")
 class ClusterFaultsTest {
   private static final List<Integer> ALL = List.of(1, 2, 3);
   private static final Path FILE = Path.of("target", "histories", "cluster-faults.jsonl");

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
+@Tag("cluster")
 class DeletedDirectoryTest {
   @TempDir Path temporary;
 

@@ -22,6 +22,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Adds and removes nodes of a running cluster, and replaces nodes whose data is lost. */
 @Tag("slow")
+@Tag("cluster")
 class MembershipChangesTest {
   @TempDir Path temporary;
 

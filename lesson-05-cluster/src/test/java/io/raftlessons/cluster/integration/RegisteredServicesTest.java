@@ -38,6 +38,7 @@ import tools.jackson.databind.json.JsonMapper;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 @Tag("slow")
+@Tag("cluster")
 @Tag("release")
 class RegisteredServicesTest {
   private static final JsonMapper JSON = new JsonMapper();

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * this one. The cluster of a release that keeps a history of snapshots also has a bucket.
  */
 @Tag("slow")
+@Tag("cluster")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class RollingUpgradeTest {
   private static final String UPLOAD_WARNING = "the last upload";

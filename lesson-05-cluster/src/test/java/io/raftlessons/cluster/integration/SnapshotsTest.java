@@ -27,6 +27,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Deletes the directories of nodes, and restores their data from snapshots. */
 @Tag("slow")
+@Tag("cluster")
 class SnapshotsTest {
   private static final JsonMapper JSON = new JsonMapper();
 

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs nodes without a launcher, and manages them from outside. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 @Tag("slow")
+@Tag("cluster")
 @Tag("release")
 class StandaloneNodesTest {
   /** Exit code of a JVM that SIGTERM has ended. */

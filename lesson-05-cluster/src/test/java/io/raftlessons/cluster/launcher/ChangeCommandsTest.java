@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the output of the commands that change the membership, for all answers of the cluster. */
 @Tag("slow")
+@Tag("cluster")
 @Tag("release")
 class ChangeCommandsTest {
   private static final String CONFLICT =

@@ -42,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("cluster")
 class ClusterSearchTest {
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final List<Future<ClusterIdentity>> searches = new ArrayList<>();

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Asks three nodes on different machines. Some of them belong to another cluster than the others.
  * The answer must not depend on the order of the URLs.
  */
+@Tag("cluster")
 class DoctorCommandTest {
   private static final String HEALTH =
       """

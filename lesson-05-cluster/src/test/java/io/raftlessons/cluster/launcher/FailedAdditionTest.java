@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
+@Tag("cluster")
 class FailedAdditionTest {
   @Test
   void nodeThatFailsToStartKeepsTheDirectoryThatItHadBefore(@TempDir Path data) throws IOException {

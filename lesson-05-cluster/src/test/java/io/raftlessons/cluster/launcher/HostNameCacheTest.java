@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
+@Tag("cluster")
 @Tag("release")
 class HostNameCacheTest {
   private static final Duration LIMIT = Duration.ofSeconds(15);

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the entry point of the container image in a directory that has the image's layout. */
 @Tag("slow")
+@Tag("cluster")
 @Tag("release")
 class ImageCommandTest {
   /**

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests {@code cluster recover} with the two survivors of five nodes. */
+@Tag("cluster")
 class RecoverCommandTest {
   private static final Set<String> CHANGES =
       Set.of("open", "rename", "delete", "createDirectories", "writeAt", "truncate");

@@ -41,6 +41,7 @@ import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 
 /** Tests the commands that work with snapshots in S3. Starts no node. */
 @Tag("slow")
+@Tag("cluster")
 @Tag("release")
 class S3CommandsTest {
   private static final AwsBasicCredentials USER =

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Stops a node without a quorum, whose ingress waits 4 s for a call that cannot succeed. */
 @Tag("slow")
+@Tag("cluster")
 @Tag("release")
 class SlowStopTest {
   @TempDir Path data;

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how a student's files are compiled for the nodes, and the messages if that fails. */
 @Tag("slow")
+@Tag("cluster")
 @Tag("release")
 class StudentPartsTest {
   @TempDir Path repository;

@@ -20,6 +20,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Lets the clients write to a node that loses or refuses some of their writes. */
 @Tag("slow")
+@Tag("cluster")
 @Tag("release")
 class TestClientsTest {
   private HttpServer node;

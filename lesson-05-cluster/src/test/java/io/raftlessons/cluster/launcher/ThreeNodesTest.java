@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** Tests clusters of three real processes on free ports. */
+@Tag("cluster")
 class ThreeNodesTest {
   @TempDir Path temporary;
 

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
  * Tests that a solution which is only too cautious fails tests, but is not limited to 60 points.
  */
 @Tag("slow")
+@Tag("simulation")
 class CautiousLogTest {
   @Test
   void chainThatKeepsASegmentTooLongEndangersNoData() throws IOException {

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
  * the node has told the others.
  */
 @Tag("slow")
+@Tag("simulation")
 class CopyExplorationTest {
   private static final int LONGEST = 6;
   private static final LogConfig CONFIG = new LogConfig(300, 60, 50, 3, 1_000, 1_000, 1);

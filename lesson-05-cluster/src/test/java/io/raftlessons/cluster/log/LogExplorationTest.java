@@ -16,6 +16,7 @@ import org.slf4j.LoggerFactory;
  * {@code .crashes} and {@code .wipes} select another one.
  */
 @Tag("slow")
+@Tag("simulation")
 class LogExplorationTest {
   private static final Logger log = LoggerFactory.getLogger(LogExplorationTest.class);
 

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.TestInfo;
  * number of runs of each test, and {@code -Dsim.seed=N} repeats one run.
  */
 @Tag("slow")
+@Tag("simulation")
 @Tag(SeededRuns.TAG)
 class SlowNodesSimulationTest {
   @Bugs({"P40", "P40-opening", "P41"})

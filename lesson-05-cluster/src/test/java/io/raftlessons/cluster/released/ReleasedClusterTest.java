@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Starts the data of a released program as a user does, with one process for each node. */
 @Tag("slow")
+@Tag("cluster")
 class ReleasedClusterTest {
   @TempDir Path temporary;
 

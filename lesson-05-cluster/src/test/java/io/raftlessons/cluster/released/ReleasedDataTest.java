@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * migration. If this test fails, fix the program and do not change the recorded answers.
  */
 @Tag("slow")
+@Tag("cluster")
 class ReleasedDataTest {
   /** The data of the release that ran the built-in services in the Raft group. */
   private static final ReleasedData IN_THE_RAFT_GROUP = new ReleasedData("2b3c005");

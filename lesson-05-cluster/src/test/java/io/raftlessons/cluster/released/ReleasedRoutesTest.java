@@ -25,6 +25,7 @@ import tools.jackson.databind.json.JsonMapper;
  * Compares the answers of the admin port and of the ingress with those of each release. An answer
  * may have further fields and headers; nothing else may change.
  */
+@Tag("cluster")
 class ReleasedRoutesTest {
   private static final JsonMapper JSON = JsonMapper.shared();
 

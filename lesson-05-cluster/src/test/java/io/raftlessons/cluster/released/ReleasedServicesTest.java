@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * left each kind of call twice: in a snapshot, and in the log after it.
  */
 @Tag("slow")
+@Tag("cluster")
 class ReleasedServicesTest {
   /** The data of the release that ran registered services in the Raft group. */
   private static final ReleasedData IN_THE_RAFT_GROUP = new ReleasedData("ebec35fe/services");

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
 /** Increments and reads a counter through a group with random faults. */
+@Tag("simulation")
 class RouterSimulationTest {
   private static final long DEADLINE = Duration.ofSeconds(10).toNanos();
   private static final long MILLI = Duration.ofMillis(1).toNanos();

@@ -37,6 +37,7 @@ import software.amazon.awssdk.core.sync.RequestBody;
  */
 @Timeout(120)
 @Tag("slow")
+@Tag("cluster")
 @Tag("release")
 class EmbeddedS3ProcessTest {
   private static final long LARGE_BYTES = Long.getLong("s3.large.mb", 64) << 20;

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.core.sync.RequestBody;
 
+@Tag("cluster")
 class EmbeddedS3Test {
   private static final int WRITERS = 4;
 

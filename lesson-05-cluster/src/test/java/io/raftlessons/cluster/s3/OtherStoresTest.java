@@ -33,6 +33,7 @@ import software.amazon.awssdk.core.sync.RequestBody;
 
 /** Tests stores that differ from Amazon's, and slow connections. */
 @Tag("slow")
+@Tag("cluster")
 @Tag("release")
 class OtherStoresTest {
   private static final AwsBasicCredentials USER =

@@ -14,6 +14,7 @@ import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 
 /** Tests what a process prints about the proxy in {@code HTTP_PROXY}. No test sends a request. */
 @Tag("slow")
+@Tag("cluster")
 class ProxyVariableTest {
   /** The SDK takes the digits before a "#" for a port, and the user's name for a host. */
   @ParameterizedTest

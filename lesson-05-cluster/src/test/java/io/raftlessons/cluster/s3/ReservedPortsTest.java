@@ -30,6 +30,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Tests the clients that cannot set SO_REUSEADDR, with a node whose port is an ephemeral one. */
+@Tag("cluster")
 class ReservedPortsTest {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 

@@ -33,6 +33,7 @@ import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.core.sync.RequestBody;
 
 /** Tests the client with servers that answer late, wrongly, or not at all. */
+@Tag("cluster")
 class S3ObjectStoreTest {
   private static final AwsBasicCredentials USER =
       AwsBasicCredentials.create("somebody", "a-secret-of-somebody");

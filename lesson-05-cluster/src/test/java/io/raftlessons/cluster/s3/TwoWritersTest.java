@@ -28,6 +28,7 @@ import org.slf4j.LoggerFactory;
  * the list of retained snapshots never returns to an older version, and every snapshot in it
  * exists.
  */
+@Tag("cluster")
 class TwoWritersTest {
   private static final String GROUP = S3Snapshots.PREFIX;
   private static final int SEEDS = 100;

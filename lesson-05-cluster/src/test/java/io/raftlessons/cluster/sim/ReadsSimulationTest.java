@@ -23,6 +23,7 @@ import org.junit.jupiter.api.TestInfo;
  * random faults.
  */
 @Tag("slow")
+@Tag("simulation")
 @Tag(SeededRuns.TAG)
 class ReadsSimulationTest {
   private static void simulate(TestInfo test, ClusterScenario scenario, String... mustReach) {

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.TestInfo;
 
 /** Simulates the loss of a majority after random faults, and the recovery from each survivor. */
 @Tag("slow")
+@Tag("simulation")
 @Tag(SeededRuns.TAG)
 class RecoverySimulationTest {
   private static final List<String> SITUATIONS =

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code ./lab raft run --reference} of lessons 4 and 5 with real processes. */
 @Tag("slow")
+@Tag("cluster")
 class FinaleTest {
   /** The data of {@code ./lab raft run --reference} in version 0.8. */
   static final Path VERSION_0_8 = Path.of("src/test/resources/emptypage/run-0.8");

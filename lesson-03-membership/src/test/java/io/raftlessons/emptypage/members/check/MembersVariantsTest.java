@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests our solution and the checker of stage 4 with the variants of {@code members.txt}. */
 @Tag("slow")
+@Tag("variants")
 class MembersVariantsTest extends RaftVariantsContract {
   MembersVariantsTest() throws IOException {
     super(RaftLesson.MEMBERS);

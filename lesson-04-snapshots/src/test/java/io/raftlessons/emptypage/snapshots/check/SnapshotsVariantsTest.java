@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests our solution and the checker of stage 5 with the variants of {@code snapshots.txt}. */
 @Tag("slow")
+@Tag("variants")
 class SnapshotsVariantsTest extends RaftVariantsContract {
   SnapshotsVariantsTest() throws IOException {
     super(RaftLesson.SNAPSHOTS);

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 
 /** Tests the checker of stage 8 with the variants of {@code archive.txt}. */
 @Tag("slow")
+@Tag("variants")
 class ArchiveVariantsTest extends TrialVariantsContract {
   /** The designs that get full points, although three faults in one run defeat them. */
   private static final List<String> TRUSTING_MANIFESTS =

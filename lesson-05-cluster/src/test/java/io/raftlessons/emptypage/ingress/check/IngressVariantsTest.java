@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the checker of stage 7 with the variants of {@code ingress.txt}. */
 @Tag("slow")
+@Tag("variants")
 class IngressVariantsTest extends TrialVariantsContract {
   IngressVariantsTest() throws IOException {
     super(RaftLesson.INGRESS, EnumSet.range(Rule.ONE_OUTCOME, Rule.FEW_SESSIONS));

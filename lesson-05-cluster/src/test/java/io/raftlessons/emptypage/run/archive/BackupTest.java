@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Publishes and restores snapshots in a real S3 server, without Raft servers. */
 @Tag("slow")
+@Tag("cluster")
 class BackupTest {
   private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
   private final Program program = new Program(5, true);

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests our solution and the checker of stage 6 with the variants of {@code store.txt}. */
 @Tag("slow")
+@Tag("variants")
 class StoreVariantsTest extends RaftVariantsContract {
   StoreVariantsTest() throws IOException {
     super(RaftLesson.STORE);
