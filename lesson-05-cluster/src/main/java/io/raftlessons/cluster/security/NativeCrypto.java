@@ -33,6 +33,12 @@ public final class NativeCrypto {
   private static final List<String> JDK_PROVIDERS =
       List.of("SUN", "SunRsaSign", "SunEC", "SunJSSE", "SunJCE");
 
+  /**
+   * The newest JDK on which the provider is tested. The TLS of a later JDK may ask for secrets in a
+   * form that the provider refuses, and handshakes would then fail.
+   */
+  private static final int NEWEST_JDK = 25;
+
   private static final String FALLBACK = "the JDK's crypto providers, because ";
 
   private NativeCrypto() {}
@@ -62,14 +68,18 @@ public final class NativeCrypto {
    */
   public static void installFor(ClusterConfig config) {
     if (config.tls().isPresent()) {
-      String provider = install();
+      String provider = install(Runtime.version().feature());
       // The logger is no constant, because the logging library would delay every command.
       LoggerFactory.getLogger(NativeCrypto.class).info("TLS uses {}", provider);
     }
   }
 
-  /** Installs the provider if possible, and returns a description of the provider in use. */
-  private static String install() {
+  /**
+   * Installs the provider if possible, and returns a description of the provider in use.
+   *
+   * @param jdk the feature version of the running JDK
+   */
+  static String install(int jdk) {
     List<String> preferred = configuredProviders().limit(JDK_PROVIDERS.size()).toList();
     if (!preferred.equals(JDK_PROVIDERS)) {
       // The Corretto provider would outrank the operator's choice, such as a provider for FIPS.
@@ -78,6 +88,13 @@ public final class NativeCrypto {
     }
     if ("false".equalsIgnoreCase(System.getProperty(PROPERTY))) {
       return FALLBACK + PROPERTY + " is false";
+    }
+    if (jdk > NEWEST_JDK) {
+      return FALLBACK
+          + "the Amazon Corretto Crypto Provider is tested only up to JDK "
+          + NEWEST_JDK
+          + ", and this is JDK "
+          + jdk;
     }
     try {
       if (!isSupported()) {
@@ -111,7 +128,9 @@ public final class NativeCrypto {
 
   /** Loads the native code and runs its self-tests. */
   private static void load() throws IOException {
-    Path directory = Files.createTempDirectory("raft-crypto");
+    String chosen = System.getProperty(DIRECTORY, "");
+    Path parent = Path.of(chosen.isEmpty() ? System.getProperty("java.io.tmpdir") : chosen);
+    Path directory = Files.createTempDirectory(parent, "raft-crypto");
     System.setProperty(DIRECTORY, directory.toString());
     System.clearProperty(IGNORE_JAR);
     try {
@@ -119,6 +138,7 @@ public final class NativeCrypto {
     } finally {
       // The provider keeps a file that it cannot load, so each killed node would leave 10 MB.
       IO.delete(directory);
+      System.setProperty(DIRECTORY, parent.toString());
     }
   }
 }

@@ -58,6 +58,29 @@ class NativeCryptoTest {
     assertThat(temporary).isEmptyDirectory();
   }
 
+  @Test
+  void providerIsUnpackedInItsOwnTemporaryDirectoryWhoseFilesStay() throws Exception {
+    assumeGlibc();
+    Path chosen = Files.createDirectory(directory.resolve("chosen"));
+    Path other = Files.createFile(chosen.resolve("other"));
+
+    assertThat(
+            run(
+                TLS,
+                "-Djava.io.tmpdir=/dev/null",
+                "-Dcom.amazon.corretto.crypto.provider.tmpdir=" + chosen))
+        .contains("cipher=AmazonCorrettoCryptoProvider loaded=true");
+    assertThat(chosen.toFile().listFiles()).containsExactly(other.toFile());
+  }
+
+  @Test
+  void providerStaysOffAfterJdk25() {
+    assertThat(NativeCrypto.install(26))
+        .startsWith("the JDK's crypto providers")
+        .endsWith("only up to JDK 25, and this is JDK 26");
+    assertThat(Security.getProvider("AmazonCorrettoCryptoProvider")).isNull();
+  }
+
   @ParameterizedTest
   @CsvSource({
     "-Draft.nativeCrypto=false,  raft.nativeCrypto is false",
@@ -115,17 +138,17 @@ class NativeCryptoTest {
     assumeTrue(Files.notExists(Path.of("/lib/ld-musl-x86_64.so.1")));
   }
 
-  private String run(Map<String, String> settings, String option) throws Exception {
+  private String run(Map<String, String> settings, String... options) throws Exception {
     Path output = directory.resolve("output");
     ProcessBuilder command =
         new ProcessBuilder(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-XX:TieredStopAtLevel=1",
             "-Dlogback.configurationFile=logback.xml",
-            option,
             "-cp",
-            System.getProperty("java.class.path"),
-            Probe.class.getName());
+            System.getProperty("java.class.path"));
+    command.command().addAll(List.of(options));
+    command.command().add(Probe.class.getName());
     command.environment().putAll(settings);
     Process process = command.redirectErrorStream(true).redirectOutput(output.toFile()).start();
     try {
