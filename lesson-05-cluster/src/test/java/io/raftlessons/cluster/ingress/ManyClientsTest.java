@@ -222,6 +222,22 @@ class ManyClientsTest {
   }
 
   @Test
+  void answerToHttp10SaysWhetherTheConnectionCloses() throws IOException {
+    start(64);
+    for (String path : List.of("/Counter/k/get", "/restate/health", "/Unknown/handler", "/%")) {
+      Socket client = send("GET " + path + " HTTP/1.0\r\n\r\n");
+      assertThat(client.getInputStream().readAllBytes())
+          .asString(US_ASCII)
+          .as(path)
+          .containsOnlyOnce("\r\nConnection: close\r\n");
+    }
+    String keptAlive = "GET /Counter/k/get HTTP/1.0\r\nConnection: keep-alive\r\n\r\n";
+    Socket client = send(keptAlive);
+    assertThat(answer(client)).startsWith(OK).doesNotContain("close");
+    assertThat(answer(send(client, keptAlive))).startsWith(OK);
+  }
+
+  @Test
   void uploadThatPausesLetsOtherRequestsPass() throws IOException {
     start(8);
     Socket upload =
