@@ -48,7 +48,7 @@ public record StateReport(Map<String, Long> bytesByService, long limitBytes) {
     return Optional.of(
         String.format(
             Locale.ROOT,
-            "the state of all objects and workflows is at least %d %% full. At its limit of %d MiB, all calls that add state wait. The most state is held by %s. 'cluster services state SERVICE' lists the keys, also those of finished workflows. Delete state that you no longer need with 'cluster services state SERVICE KEY --clear', or restart all nodes, one at a time, with a larger 'heap': each GiB that you set holds about 185 MiB",
+            "the state of all objects and workflows is at least %d %% full. At its limit of %d MiB, all calls that add state wait. The most state is held by %s. 'cluster services state SERVICE' lists the keys, also those of finished workflows. Delete state that you no longer need with 'cluster services state SERVICE KEY --clear', or that of all keys with 'cluster services state SERVICE --clear' while no call uses that state. Or restart all nodes, one at a time, with a larger 'heap': each GiB that you set holds about 185 MiB",
             percent,
             limitBytes >> 20,
             LargestHolders.names(bytesByService)));

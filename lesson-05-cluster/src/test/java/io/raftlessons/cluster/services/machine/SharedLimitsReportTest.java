@@ -72,7 +72,9 @@ class SharedLimitsReportTest {
     assertThat(scan().problems()).isEmpty();
 
     store("Signup", "run", 1);
-    assertThat(laterProblems()).contains("80 % full", "held by Counter.").doesNotContain("anna");
+    assertThat(laterProblems())
+        .contains("80 % full", "held by Counter.", "SERVICE --clear")
+        .doesNotContain("anna");
 
     store("Signup", "run", 10);
     assertThat(laterProblems()).contains("90 % full", "held by Counter, Signup.");
