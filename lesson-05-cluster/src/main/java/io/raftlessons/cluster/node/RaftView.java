@@ -195,6 +195,7 @@ record RaftView(
     node.capacity().keyWarning().ifPresent(problems::add);
     node.version().warning().ifPresent(problems::add);
     problems.addAll(calls().problems());
+    node.attempts().postponedSlots().problem().ifPresent(problems::add);
     archive.map(Archive::status).flatMap(ArchiveStatus::warning).ifPresent(problems::add);
     archive.map(Archive::status).flatMap(ArchiveStatus::pruneWarning).ifPresent(problems::add);
     tls.map(own -> own.problems(Instant.now())).ifPresent(problems::addAll);

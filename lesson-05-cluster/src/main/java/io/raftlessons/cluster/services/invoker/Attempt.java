@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import io.raftlessons.cluster.group.CallException;
 import io.raftlessons.cluster.group.CallException.Outcome;
 import io.raftlessons.cluster.services.AttemptStart;
+import io.raftlessons.cluster.services.monitor.HandlerName;
+import io.raftlessons.cluster.services.monitor.PostponedSlots;
 import io.raftlessons.cluster.services.protocol.Frame;
 import io.raftlessons.cluster.services.protocol.FrameDecoder;
 import io.raftlessons.cluster.services.protocol.FrameDecoder.Piece;
@@ -48,6 +50,9 @@ final class Attempt {
   /** The pause before a refused command, which is certainly not in the log, is appended again. */
   private static final long AGAIN_NANOS = 50_000_000;
 
+  /** The value of {@link #postponedAt} without a postponement; later than any time. */
+  private static final long NEVER = Long.MAX_VALUE;
+
   /** The stream of an attempt that has not started. */
   private static final ServiceClient.Stream NO_STREAM =
       new ServiceClient.Stream() {
@@ -72,6 +77,7 @@ final class Attempt {
   private final AttemptQueue.Ticket ticket;
   private final AttemptMemory memory;
   private final SilentDeployments silentDeployments;
+  private final OpenClosures closures = new OpenClosures();
 
   private AttemptState state = AttemptState.QUEUED;
   private AttemptStart start;
@@ -104,14 +110,23 @@ final class Attempt {
   /** When the last message was sent or received, by the clock of the loop. */
   private long lastMessage;
 
-  /**
-   * The number of closures that the service has announced and whose results are not stored. Each
-   * counts as running, because an SDK does not report whether it has started a closure.
-   */
-  private int openClosures;
+  /** When the attempt entered the queue, or when it started, by the clock of the loop. */
+  private long since;
 
-  /** Whether the attempt gives its slot to another invocation as soon as no closure runs. */
+  /** Whether the attempt gives up its slot as soon as the closures that it has announced end. */
   private boolean suspensionPostponed;
+
+  /**
+   * When the current postponement began, by the clock of the loop; {@link #NEVER} if there is none.
+   * Unlike {@link #suspensionPostponed}, this time outlasts the results that the service is sent.
+   */
+  private long postponedAt = NEVER;
+
+  /** Whether the request has ended for the sake of another call although a closure was open. */
+  private boolean askedBesideClosure;
+
+  /** Whether the description of the invocation has got the text {@link PostponedSlots#WAITS}. */
+  private boolean explainedPostponedSlots;
 
   /** Journal entries that are kept from the service so that it suspends; otherwise empty. */
   private ByteString withheld = ByteString.EMPTY;
@@ -149,6 +164,7 @@ final class Attempt {
     this.append = append;
     this.numbers = numbers;
     this.over = over;
+    since = loop.now();
     ticket = queue.newTicket(start);
     memory = new AttemptMemory(loop, ticket, this::flushReceived);
     decoder = new FrameDecoder(options.longestMessage(), ByteString.EMPTY);
@@ -188,7 +204,8 @@ final class Attempt {
     start = current.withoutFrames();
     number = numbers.getAsLong();
     knownEntries = current.journalSize();
-    openClosures = closuresWithoutResult(replay);
+    since = loop.now();
+    closures.replay(replay);
     stream = client.open(start.deployment(), start.path(), start.id(), new PostedListener());
     CompletableFuture<Void> sent = new CompletableFuture<>();
     stream.send(replay, () -> sent.complete(null));
@@ -210,30 +227,17 @@ final class Attempt {
     active();
   }
 
-  /** Returns how many closures the service runs again without announcing them again. */
-  private int closuresWithoutResult(ByteString replay) {
-    int open = 0;
-    try {
-      for (Piece entry : new FrameDecoder().take(replay, Integer.MAX_VALUE)) {
-        if (entry.type() == MessageType.RUN) {
-          open++;
-        } else if (entry.type() == MessageType.completionOf(MessageType.RUN)) {
-          open--;
-        }
-      }
-    } catch (FrameTooLongException e) {
-      // The Start message holds the whole state of an object, so it may be longer than any entry.
-      LOG.debug("cannot count the closures of {}", start.id(), e);
-    }
-    return Math.max(0, open);
-  }
-
   String id() {
     return start.id();
   }
 
   String deployment() {
     return start.deployment().getId();
+  }
+
+  HandlerName handler() {
+    String[] path = start.path().split("/", -1);
+    return new HandlerName(path[path.length - 2], path[path.length - 1]);
   }
 
   AttemptState state() {
@@ -250,19 +254,21 @@ final class Attempt {
   }
 
   void notified(List<Frame> entries, int journalSize) {
-    for (Frame entry : entries) {
-      if (entry.type() == MessageType.completionOf(MessageType.RUN)) {
-        openClosures = Math.max(0, openClosures - 1);
-      }
+    entries.forEach(closures::stored);
+    if (!closures.hasAnnounced()) {
+      postponedAt = NEVER;
     }
     if (!state.sends()) {
+      if (askedBesideClosure && state.receives()) {
+        active(); // In an open request, these entries would have delayed the abort, too.
+      }
       return;
     }
     withheld = withheld.concat(ByteString.copyFrom(entries.stream().map(Frame::toBytes).toList()));
     entriesWithWithheld = journalSize;
-    if (suspensionPostponed && !runsClosure()) {
+    if (suspensionPostponed && !closures.hasAnnounced()) {
       // With this result, the handler would begin its next closure and keep the slot.
-      askToSuspend(options.inactivity().plus(options.abort()));
+      giveUpSlot();
       return;
     }
     if (state != AttemptState.DRAINING) {
@@ -291,6 +297,7 @@ final class Attempt {
   void drain() {
     if (state == AttemptState.RUNNING) {
       state = AttemptState.DRAINING;
+      suspensionPostponed = false; // A drain also waits for replayed closures.
       suspendIfDrained();
     }
   }
@@ -302,11 +309,11 @@ final class Attempt {
   }
 
   /**
-   * Returns whether the request must stay open for a closure (JN-28). An SDK may otherwise suspend
-   * a handler that waits for something else, and the next attempt would run the closure again.
+   * Returns whether a closure may be running (JN-28). If the request ends, an SDK may suspend a
+   * handler that waits for something else, and the next attempt runs the closure again.
    */
   boolean runsClosure() {
-    return openClosures > 0;
+    return closures.hasAny();
   }
 
   /** Returns whether a closure runs and the service has been silent for this time. */
@@ -469,7 +476,7 @@ final class Attempt {
     }
     collected = collected.concat(piece.bytes());
     if (piece.isLast() && piece.type() == MessageType.RUN) {
-      openClosures++;
+      closures.announce();
     }
     boolean last = piece.isLast() && MessageType.endsAttempt(piece.type());
     if (last) {
@@ -640,7 +647,11 @@ final class Attempt {
   /**
    * Asks the service to suspend if no message has passed for this time, because another invocation
    * needs the slot. A service that has not answered yet is not asked, because it may still be
-   * starting. A running closure postpones the request.
+   * starting.
+   *
+   * <p>A closure that this attempt has announced postpones the request, at most for the inactivity
+   * timeout. A replayed closure does not, because a handler that has abandoned a closure would
+   * otherwise keep a slot in each of its later attempts (JN-28).
    *
    * @return whether the request was made or postponed within the last second, so that the slot may
    *     soon be free
@@ -652,20 +663,57 @@ final class Attempt {
             && !ticket.isWaiting()
             && collected.isEmpty()
             && loop.now() - lastMessage >= time.toNanos();
+    if (state.sends() && postponedAt <= loop.now() - options.inactivity().toNanos()) {
+      giveUpSlot();
+    }
     if (suspensionPostponed || !state.sends()) {
       return state.hasStarted() && loop.now() - askedAt < SUSPENDS_WITHIN_NANOS;
     }
     if (!silent) {
       return false;
     }
-    suspensionPostponed = runsClosure();
-    if (suspensionPostponed) {
+    suspensionPostponed = closures.hasAnnounced();
+    if (!suspensionPostponed) {
+      giveUpSlot();
+    } else if (postponedAt == NEVER) {
+      postponedAt = loop.now();
+      askedAt = postponedAt;
+    }
+    return loop.now() - askedAt < SUSPENDS_WITHIN_NANOS;
+  }
+
+  /** Asks the service to suspend for the sake of another invocation. */
+  private void giveUpSlot() {
+    askedBesideClosure = runsClosure();
+    if (askedBesideClosure) {
+      // The timer goes on, so a closure that the handler awaits loses none of its time.
       askedAt = loop.now();
+      endRequest();
     } else {
       // The handler may be computing, so it gets as much time as without this request.
       askToSuspend(options.inactivity().plus(options.abort()));
     }
-    return true;
+  }
+
+  /** Forgets a postponed suspension, because no invocation waits any more. */
+  void cancelPostponement() {
+    suspensionPostponed = false;
+    postponedAt = NEVER;
+  }
+
+  /** Returns when the current postponement began; the largest value if there is none. */
+  long postponedAt() {
+    return postponedAt;
+  }
+
+  /** Returns whether a closure postpones the suspension if another invocation needs the slot. */
+  boolean postpones() {
+    return state.sends() && closures.hasAnnounced();
+  }
+
+  /** Returns whether the attempt has been waiting for this time, or running for this time. */
+  boolean hasLasted(Duration time) {
+    return loop.now() - since >= time.toNanos();
   }
 
   /** Restarts the inactivity timer, because a message has passed in one direction. */
@@ -727,6 +775,19 @@ final class Attempt {
           case MEMORY ->
               "waits for memory, which other calls use for long messages or replays. If this wait is common, raise 'heap' on all nodes";
         });
+  }
+
+  /** Returns whether {@link #explainPostponedSlots} has been called. */
+  boolean hasExplainedPostponedSlots() {
+    return explainedPostponedSlots;
+  }
+
+  /** Shows in the description of a queued invocation that postponed attempts hold all slots. */
+  void explainPostponedSlots() {
+    explainedPostponedSlots = true;
+    waitHint.cancel();
+    number = numbers.getAsLong();
+    describe(PostponedSlots.WAITS);
   }
 
   private void describe(String problem) {

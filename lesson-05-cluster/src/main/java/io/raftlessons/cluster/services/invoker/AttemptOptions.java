@@ -9,7 +9,8 @@ import java.time.Duration;
  * The times that an attempt waits, and what limits the attempts.
  *
  * @param inactivity after this time without a message in either direction, the request ends, and a
- *     service that still waits must suspend
+ *     service that still waits must suspend. A closure postpones a suspension for a waiting call at
+ *     most this long
  * @param abort after this further time without a message, the stream is cut
  * @param collect how long messages that need no answer wait for others, to share a log record
  * @param silence after this time without an answer, the call's description says so. A stream that

@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.services.invoker;
 
 import io.raftlessons.cluster.services.AttemptStart;
+import io.raftlessons.cluster.services.monitor.PostponedSlots;
 import io.raftlessons.cluster.services.protocol.Frame;
 import io.raftlessons.runtime.EventLoop;
 import java.util.Comparator;
@@ -31,7 +32,8 @@ import org.slf4j.LoggerFactory;
  * of any size fits. Attempts cannot deadlock, because the messages that they hold go to the log
  * without further memory; see {@link AttemptMemory}.
  *
- * <p>All state belongs to the loop of the invokers. Any thread may call {@link #waiting}.
+ * <p>All state belongs to the loop of the invokers. Any thread may call {@link #waiting} and {@link
+ * #postponedSlots}.
  */
 public final class AttemptQueue {
   /** The most bytes that an attempt may hold without asking the queue. */
@@ -156,6 +158,7 @@ public final class AttemptQueue {
   private final EventLoop loop;
   private final long limit;
   private final StreamShares streams;
+  private final PostponedSlots postponedSlots = new PostponedSlots();
 
   /** The most running attempts that may wait. Their buffers take eight times the limit. */
   private final long maxUnreadStreams;
@@ -201,6 +204,11 @@ public final class AttemptQueue {
   /** Returns how many attempts wait for this resource. */
   public int waiting(Lack lack) {
     return waiting.get(lack.ordinal());
+  }
+
+  /** Returns the report of all invokers about calls that wait long for postponed attempts. */
+  public PostponedSlots postponedSlots() {
+    return postponedSlots;
   }
 
   /** Runs the observer whenever an attempt begins to wait for memory. */

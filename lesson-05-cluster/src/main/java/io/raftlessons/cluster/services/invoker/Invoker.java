@@ -7,6 +7,8 @@ import io.raftlessons.cluster.services.AttemptStart;
 import io.raftlessons.cluster.services.Leadership;
 import io.raftlessons.cluster.services.ServiceCommands;
 import io.raftlessons.cluster.services.ServiceEvent;
+import io.raftlessons.cluster.services.monitor.HandlerName;
+import io.raftlessons.cluster.services.monitor.PostponedSlots;
 import io.raftlessons.cluster.services.wire.Due;
 import io.raftlessons.cluster.services.wire.Lead;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
@@ -18,7 +20,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -51,6 +55,16 @@ public final class Invoker {
 
   /** Time without a message after which an attempt gives its slot to an invocation that waits. */
   private static final Duration SILENCE_IF_FULL = Duration.ofMillis(250);
+
+  /**
+   * Slots that change hands more often than this serve an ordinary backlog, which is no problem.
+   */
+  private static final Duration LONG_HOLD = Duration.ofSeconds(5);
+
+  /**
+   * The most waits that one {@link #makeRoom} explains, because each needs a command in the log.
+   */
+  private static final int EXPLAINED_AT_ONCE = 100;
 
   /** A handler may sleep for centuries, which would overflow a timer in nanoseconds. */
   private static final long LONGEST_TIMER_MILLIS = Duration.ofDays(365).toMillis();
@@ -302,6 +316,7 @@ public final class Invoker {
     current.clear();
     slots.clear();
     silentDeployments.clear();
+    queue.postponedSlots().report(this, Set.of());
     aborted.forEach(Attempt::abort);
     completeDrainIfIdle();
   }
@@ -427,6 +442,8 @@ public final class Invoker {
       return;
     }
     int withoutFiles = queue.waiting(AttemptQueue.Lack.FILES);
+    Set<String> contested = new TreeSet<>();
+    Set<HandlerName> holders = new TreeSet<>();
     slots.forEach(
         (deployment, ofDeployment) -> {
           int needed = Math.max(ofDeployment.missing(), withoutFiles);
@@ -437,16 +454,57 @@ public final class Invoker {
             }
           }
           if (ofDeployment.hasWaiting() || withoutFiles > 0) {
+            contested.add(deployment);
             makeRoomLater();
           }
+          if (ofDeployment.missing() > 0) {
+            holders.addAll(explainLongWait(deployment));
+          }
         });
+    started()
+        .filter(attempt -> !contested.contains(attempt.deployment()))
+        .forEach(Attempt::cancelPostponement);
+    queue.postponedSlots().report(this, holders);
   }
 
-  /** Returns the started attempts of a deployment. Those that can suspend at once come first. */
+  /**
+   * Explains the wait of a deployment's calls if it is long, and only postponed attempts hold the
+   * slots.
+   *
+   * @return the handlers of those attempts; empty if there is nothing to explain
+   */
+  private List<HandlerName> explainLongWait(String deployment) {
+    List<Attempt> holders = inOrderOfSuspension(deployment);
+    if (!holders.stream().allMatch(holder -> holder.postpones() && holder.hasLasted(LONG_HOLD))) {
+      return List.of();
+    }
+    List<Attempt> queued =
+        current.values().stream()
+            .filter(attempt -> attempt.state() == AttemptState.QUEUED)
+            .filter(attempt -> attempt.deployment().equals(deployment))
+            .toList();
+    if (holders.isEmpty()
+        || queued.stream().noneMatch(attempt -> attempt.hasLasted(PostponedSlots.LONG_WAIT))) {
+      return List.of();
+    }
+    queued.stream()
+        .filter(attempt -> !attempt.hasExplainedPostponedSlots())
+        .limit(EXPLAINED_AT_ONCE)
+        .forEach(Attempt::explainPostponedSlots);
+    return holders.stream().map(Attempt::handler).toList();
+  }
+
+  /**
+   * Returns the started attempts of a deployment. Those without a closure come first, then those
+   * with only replayed closures, and then the others from the oldest postponement on.
+   */
   private List<Attempt> inOrderOfSuspension(String deployment) {
     return started()
         .filter(attempt -> attempt.deployment().equals(deployment))
-        .sorted(Comparator.comparing(Attempt::runsClosure))
+        .sorted(
+            Comparator.comparing(Attempt::runsClosure)
+                .thenComparing(Attempt::postpones)
+                .thenComparingLong(Attempt::postponedAt))
         .toList();
   }
 

@@ -39,7 +39,8 @@ final class StuckCalls {
 
   /**
    * Counts a call if it is stuck. A call that waits for room in the journals is left to {@link
-   * JournalWatch}, because its service needs no repair.
+   * JournalWatch}, and one that waits for postponed attempts to {@link PostponedSlots}, because
+   * their services need no repair.
    *
    * @param isOutOfAttempts whether the retry policy has paused the call
    * @param logTime the log time in milliseconds; empty if this node does not know it
@@ -63,6 +64,9 @@ final class StuckCalls {
   private static boolean keepsFailing(InvocationState call, OptionalLong logTime) {
     // A call that has suspended after a retry still has its failures, but its service works.
     if (call.getFailures() == 0 || call.getStatus() != InvocationState.Status.READY) {
+      return false;
+    }
+    if (call.getLastError().equals(PostponedSlots.WAITS)) {
       return false;
     }
     return call.getFailures() >= MANY_FAILURES

@@ -8,6 +8,7 @@ import io.raftlessons.cluster.services.wire.RetryPolicy;
 import io.raftlessons.cluster.services.wire.Service;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.sim.SimRandom;
+import java.time.Duration;
 
 /** Describes the scripted services to the servers, with short timeouts. */
 final class Deployments {
@@ -51,13 +52,27 @@ final class Deployments {
     return deployment("patient");
   }
 
+  /** Returns a deployment with only the {@link AbandoningHandler}. */
+  static ServiceCommand abandoning(Duration inactivity) {
+    Service.Builder service =
+        Service.newBuilder().setName(AbandoningHandler.SERVICE).setType(Service.Type.SERVICE);
+    for (String name : AbandoningHandler.HANDLERS) {
+      service.addHandlers(
+          Handler.newBuilder().setName(name).setInactivityTimeout(inactivity.toMillis()));
+    }
+    return put(withoutServices("abandoning").addServices(service));
+  }
+
+  private static Deployment.Builder withoutServices(String name) {
+    return Deployment.newBuilder()
+        .setId("dp_" + name)
+        .setUri("http://services/" + name)
+        .setMinProtocolVersion(5)
+        .setMaxProtocolVersion(6);
+  }
+
   private ServiceCommand deployment(String name) {
-    Deployment.Builder deployment =
-        Deployment.newBuilder()
-            .setId("dp_" + name)
-            .setUri("http://services/" + name)
-            .setMinProtocolVersion(5)
-            .setMaxProtocolVersion(6);
+    Deployment.Builder deployment = withoutServices(name);
     for (String service : Program.Target.SERVICES) {
       boolean keyed = !service.equals(Program.Target.SERVICES.get(0));
       deployment.addServices(
@@ -74,6 +89,10 @@ final class Deployments {
               .setType(Service.Type.WORKFLOW)
               .addHandlers(handler(ScriptedHandler.RUN, Handler.Type.WORKFLOW)));
     }
+    return put(deployment);
+  }
+
+  private static ServiceCommand put(Deployment.Builder deployment) {
     return ServiceCommand.newBuilder()
         .setPutDeployment(
             PutDeployment.newBuilder().setDeployment(deployment).setLimits(Limits.NEWEST))

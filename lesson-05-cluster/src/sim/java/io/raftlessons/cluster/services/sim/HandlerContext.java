@@ -164,6 +164,13 @@ final class HandlerContext {
    * @return its completion id
    */
   int run(String name, int failures) {
+    int completion = announce(name);
+    start(completion, failures);
+    return completion;
+  }
+
+  /** Creates a closure without starting it, and returns its completion id. */
+  int announce(String name) {
     int completion = ++lastCompletion;
     command(
         MessageType.RUN,
@@ -171,10 +178,14 @@ final class HandlerContext {
             .setResultCompletionId(completion)
             .setName(name + " of " + deployment)
             .build());
+    return completion;
+  }
+
+  /** Starts a closure that was announced, unless its result is stored. */
+  void start(int completion, int failures) {
     if (journal.completion(completion) == null) {
       attempt.run(completion, failures);
     }
-    return completion;
   }
 
   /** Starts a timer and returns its completion id. */
@@ -191,18 +202,27 @@ final class HandlerContext {
 
   /** Calls a handler and returns the completion id of its output. */
   int call(Program callee) {
-    int id = ++lastCompletion;
-    int output = ++lastCompletion;
-    command(
-        MessageType.CALL,
+    return call(
         CallCommand.newBuilder()
             .setServiceName(callee.target().service())
             .setKey(callee.target().key())
             .setHandlerName(ScriptedHandler.RUN)
-            .setParameter(callee.input())
-            .setInvocationIdNotificationIdx(id)
-            .setResultCompletionId(output)
-            .build());
+            .setParameter(callee.input()));
+  }
+
+  /**
+   * Calls a handler that needs no key and no input, and returns the completion id of its output.
+   */
+  int call(String service, String handler) {
+    return call(CallCommand.newBuilder().setServiceName(service).setHandlerName(handler));
+  }
+
+  private int call(CallCommand.Builder call) {
+    int id = ++lastCompletion;
+    int output = ++lastCompletion;
+    command(
+        MessageType.CALL,
+        call.setInvocationIdNotificationIdx(id).setResultCompletionId(output).build());
     return output;
   }
 

@@ -86,6 +86,11 @@ record RunLimits(AttemptOptions attempts, SendWindows.Sizes windows, Limits serv
     return attempts.partBytes() < DEFAULTS.attempts().partBytes();
   }
 
+  /** Returns whether calls compete for slots or file descriptors, but for nothing else. */
+  boolean isCrowded() {
+    return !isTiny() && !attempts.equals(DEFAULTS.attempts());
+  }
+
   /** Returns whether calls compete for the memory of attempts, but not for slots or journals. */
   boolean lacksOnlyMemory() {
     return attempts.memoryBytes() < DEFAULTS.attempts().memoryBytes()

@@ -296,9 +296,13 @@ final class ServiceClients {
   }
 
   private String newId(Target target) {
+    return newId(target.service(), target.key());
+  }
+
+  private String newId(String service, String key) {
     byte[] unique = new byte[InvocationIds.UNIQUE_BYTES];
     random.nextBytes(unique);
-    return InvocationIds.create(target.service(), target.key(), unique);
+    return InvocationIds.create(service, key, unique);
   }
 
   private void call(Call call, String idempotencyKey, long notBefore) {
@@ -438,20 +442,45 @@ final class ServiceClients {
 
   /** Cancels or kills an invocation, which may not exist yet or not any more. */
   private void end(Call call, boolean kill) {
-    ServiceCommand.Builder command = ServiceCommand.newBuilder();
     if (kill) {
       call.killed = true;
-      command.setKill(Kill.newBuilder().setId(call.id));
+      append(ServiceCommand.newBuilder().setKill(Kill.newBuilder().setId(call.id)));
     } else {
       call.cancelled = true;
-      Signal signal =
-          Signal.newBuilder()
-              .setIdx(KnownJournal.CANCEL)
-              .setVoid(Void.getDefaultInstance())
-              .build();
-      command.setSignal(SendSignal.newBuilder().setId(call.id).setSignal(signal.toByteString()));
+      cancel(call.id);
     }
+  }
+
+  void cancel(String id) {
+    Signal signal =
+        Signal.newBuilder().setIdx(KnownJournal.CANCEL).setVoid(Void.getDefaultInstance()).build();
+    append(
+        ServiceCommand.newBuilder()
+            .setSignal(SendSignal.newBuilder().setId(id).setSignal(signal.toByteString())));
+  }
+
+  private void append(ServiceCommand.Builder command) {
     request(server -> server.append(command.build(), TIMEOUT), done -> {}, refusal -> {});
+  }
+
+  /**
+   * Calls a service without keys in a cluster that has room.
+   *
+   * @param accepted gets the id of the call, possibly more than once
+   */
+  void callService(
+      String service, String handler, String input, Consumer<String> accepted, Runnable answered) {
+    ServiceCommand command =
+        command(
+            Invoke.newBuilder()
+                .setId(newId(service, ""))
+                .setService(service)
+                .setHandler(handler)
+                .setInput(ByteString.copyFromUtf8(input)));
+    request(
+        server -> server.call(command, TIMEOUT, reply -> accepted.accept(reply.getId())),
+        output -> answered.run(),
+        ServiceClients::unexpected);
   }
 
   /** Calls the shared handler of an object once, for the {@link ApprovalCheck}. */

@@ -149,6 +149,13 @@ final class ServiceSession implements HandlerContext.Attempt {
     }
     try {
       InputCommand input = InputCommand.parseFrom(journal.commands.get(0).content());
+      if (path.contains("/" + AbandoningHandler.SERVICE + "/")) {
+        return AbandoningHandler.run(
+            path.substring(path.lastIndexOf('/') + 1),
+            input.getValue().getContent().toStringUtf8(),
+            context,
+            process.clockMillis());
+      }
       Program program = Program.parse(input.getValue().getContent());
       ScriptedHandler handler =
           new ScriptedHandler(process::clockMillis, process.limits(), process.failures());

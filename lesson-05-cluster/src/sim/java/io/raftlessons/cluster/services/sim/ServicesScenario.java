@@ -59,8 +59,9 @@ import java.util.stream.Stream;
  *
  * <p>One seed in eight has {@link PlannedChanges} instead of faults. Then no closure may run twice,
  * although half of these runs lack slots or file descriptors, and a quarter have a short inactivity
- * timeout. Two other seeds in eight have tiny {@link RunLimits}. A quarter of those begin with the
- * rules of version 0.16, whose limits rise during the calls.
+ * timeout. The runs that lack slots or file descriptors end with the {@link AbandonedClosureCheck}.
+ * Two other seeds in eight have tiny {@link RunLimits}. A quarter of those begin with the rules of
+ * version 0.16, whose limits rise during the calls.
  */
 public final class ServicesScenario implements Scenario {
   private static final long MILLI = 1_000_000;
@@ -290,20 +291,25 @@ public final class ServicesScenario implements Scenario {
       finish("calls", () -> registered && clients.allAnswered() && isIdle());
       new FinalState(clients, failures, world).check(this::finish);
       if (limits.lacksOnlyMemory()) {
-        checkHeadOfLine();
+        register(deployments.patient());
+        new HeadOfLineCheck(world, services, clients).check(this::finish);
+      }
+      if (limits.isCrowded()) {
+        AbandonedClosureCheck abandoned = new AbandonedClosureCheck(world, random, clients);
+        register(abandoned.deployment());
+        abandoned.check(this::finish);
       }
       finish("servers", this::haveConverged);
       demandEqualSnapshots();
     }
 
-    private void checkHeadOfLine() {
+    private void register(ServiceCommand deployment) {
       registered = false;
       clients.request(
-          server -> server.append(deployments.patient(), 1_000 * MILLI),
+          server -> server.append(deployment, 1_000 * MILLI),
           done -> registered = true,
           ServiceClients::unexpected);
       finish("registrations", () -> registered);
-      new HeadOfLineCheck(world, services, clients).check(this::finish);
     }
 
     private void playFaults() {

@@ -10,6 +10,7 @@ import io.raftlessons.cluster.router.VirtualLoop;
 import io.raftlessons.cluster.services.monitor.CallMonitor;
 import io.raftlessons.cluster.services.monitor.CallReport.Counts;
 import io.raftlessons.cluster.services.monitor.HandlerName;
+import io.raftlessons.cluster.services.monitor.PostponedSlots;
 import io.raftlessons.cluster.services.wire.Control.Action;
 import io.raftlessons.cluster.services.wire.Deployment;
 import io.raftlessons.cluster.services.wire.Handler;
@@ -247,6 +248,17 @@ class CallMonitorTest {
 
     assertThat(problems()).singleElement().asString().contains("Counter/add keep failing");
     assertThat(lines()).singleElement().asString().contains("refused").doesNotContain("anna");
+  }
+
+  @Test
+  void callThatWaitsForPostponedAttemptsDoesNotBlameItsServiceUntilItFailsAgain() {
+    String id = attempt(fail(replica.call("Greeter/greet"), 5));
+    replica.describeWait(id, PostponedSlots.WAITS);
+    replica.time += 60_000;
+    assertThat(problems()).isEmpty();
+
+    replica.fail(id, "connection refused");
+    assertThat(problems()).singleElement().asString().contains("keep failing");
   }
 
   @Test

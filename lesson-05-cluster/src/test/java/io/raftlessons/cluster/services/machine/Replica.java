@@ -240,14 +240,19 @@ final class Replica {
   }
 
   ServiceReply fail(String id, String reason) {
+    return report(id, AttemptFailed.newBuilder().setReason(reason));
+  }
+
+  /** Sets the last error of a call without counting a failure. */
+  ServiceReply describeWait(String id, String reason) {
+    return report(id, AttemptFailed.newBuilder().setReason(reason).setWaiting(true));
+  }
+
+  private ServiceReply report(String id, AttemptFailed.Builder failure) {
     return apply(
         ServiceCommand.newBuilder()
             .setEpoch(epoch)
-            .setAttemptFailed(
-                AttemptFailed.newBuilder()
-                    .setId(id)
-                    .setAttempt(latest(attempts, id))
-                    .setReason(reason)));
+            .setAttemptFailed(failure.setId(id).setAttempt(latest(attempts, id))));
   }
 
   ServiceReply kill(String id) {

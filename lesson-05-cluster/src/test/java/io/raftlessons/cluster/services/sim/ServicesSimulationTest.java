@@ -88,6 +88,8 @@ public class ServicesSimulationTest extends SimulationSuite {
         "full: client gives up",
         "full: handler waits for room",
         "full: call passes stalled calls",
+        "call passes handlers whose closure fails",
+        "call passes handlers whose closure never starts",
         "full: attempt waits for memory");
   }
 

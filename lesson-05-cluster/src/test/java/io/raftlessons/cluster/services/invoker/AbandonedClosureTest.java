@@ -1,0 +1,204 @@
+package io.raftlessons.cluster.services.invoker;
+
+import static io.raftlessons.cluster.services.machine.ServiceMessages.proposal;
+import static io.raftlessons.cluster.services.machine.ServiceMessages.run;
+import static io.raftlessons.cluster.services.machine.ServiceMessages.sleep;
+import static io.raftlessons.cluster.services.machine.ServiceMessages.suspension;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlessons.cluster.services.invoker.ScriptedClient.ScriptedStream;
+import io.raftlessons.cluster.services.monitor.PostponedSlots;
+import io.raftlessons.cluster.services.wire.Handler;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests that a closure without a result keeps other calls waiting only for a limited time. */
+class AbandonedClosureTest {
+  private static final Handler HANDLER =
+      Handler.newBuilder()
+          .setName("greet")
+          .setInactivityTimeout(10_000)
+          .setAbortTimeout(20_000)
+          .build();
+  private static final Handler USUAL_TIMEOUTS = Handler.newBuilder().setName("greet").build();
+  private static final long HOUR = 3_600_000;
+
+  private InvokerFixture test = new InvokerFixture(HANDLER, false, 1);
+
+  private void allowOneAttempt(boolean lacksFiles) {
+    if (lacksFiles) {
+      test = new InvokerFixture(HANDLER, false, AttemptOptions.DEFAULTS.withMaxStreams(1));
+    }
+  }
+
+  /** Starts a handler that announces closure 1 and timer 2. */
+  private ScriptedStream announceClosure(long sleepMillis) {
+    ScriptedStream stream = test.callAndAccept();
+    stream.says(run(1), sleep(2, test.millis() + sleepMillis));
+    test.settle();
+    return stream;
+  }
+
+  /** Returns the second attempt of a handler that has announced closure 1 and timer 2. */
+  private ScriptedStream replayClosure() {
+    announceClosure(HOUR);
+    test.loseLeadership();
+    test.lead(2);
+    return test.service.latest().answers(200);
+  }
+
+  private Optional<String> problem() {
+    return test.queue.postponedSlots().problem();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void j28ReplayedClosureDoesNotPostponeTheSuspension(boolean lacksFiles) {
+    allowOneAttempt(lacksFiles);
+    ScriptedStream replay = replayClosure();
+    String next = test.call();
+    test.pass(ofMillis(600));
+    assertThat(replay.requestEnded).isTrue();
+
+    replay.says(suspension(2));
+    test.settle();
+    assertThat(test.service.latest().id).isEqualTo(next);
+  }
+
+  @Test
+  void replayedClosureThatIsAwaitedHasBothTimeoutsToFinish() {
+    ScriptedStream replay = replayClosure();
+    test.call();
+    test.pass(ofMillis(29_900));
+    replay.says(proposal(1, "paid"), suspension(2));
+    test.settle();
+    assertThat(replay.aborted).isFalse();
+    assertThat(test.journal(replay.id)).hasSize(4);
+  }
+
+  @Test
+  void resultOfAReplayedClosureDoesNotEndThePostponementForANewOne() {
+    ScriptedStream replay = replayClosure();
+    replay.says(run(3));
+    test.call();
+    test.pass(ofSeconds(1));
+    replay.says(proposal(1, "paid"));
+    test.pass(ofSeconds(1));
+    assertThat(replay.requestEnded).isFalse();
+
+    replay.says(proposal(3, "shipped"));
+    test.settle();
+    assertThat(replay.requestEnded).isTrue();
+  }
+
+  @Test
+  void drainWaitsForAReplayedClosureAfterAPostponement() {
+    ScriptedStream replay = replayClosure();
+    replay.says(run(3));
+    test.call();
+    test.pass(ofSeconds(1));
+    test.drain();
+    replay.says(proposal(3, "shipped"));
+    test.pass(ofSeconds(1));
+    assertThat(replay.requestEnded).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void j28PostponementEndsAfterTheInactivityTimeoutAlthoughTheHandlerPolls(boolean lacksFiles) {
+    allowOneAttempt(lacksFiles);
+    ScriptedStream stream = announceClosure(900);
+    test.call();
+    for (int timer = 3; timer < 13; timer++) {
+      test.pass(ofSeconds(1));
+      assertThat(stream.requestEnded).isFalse();
+      stream.says(sleep(timer, test.millis() + 900));
+    }
+    test.pass(ofMillis(600));
+    assertThat(stream.requestEnded).isTrue();
+    assertThat(stream.aborted).isFalse();
+  }
+
+  @Test
+  void resultThatTheServiceNoLongerGetsStillDelaysTheAbort() {
+    ScriptedStream stream = announceClosure(15_000);
+    test.call();
+    test.pass(ofSeconds(11));
+    assertThat(stream.requestEnded).isTrue();
+    test.pass(ofMillis(33_900));
+    assertThat(stream.aborted).isFalse();
+    test.pass(ofMillis(200));
+    assertThat(stream.aborted).isTrue();
+  }
+
+  @Test
+  void postponementBeginsAnewAfterATimeWithoutWaitingCalls() {
+    ScriptedStream stream = announceClosure(HOUR);
+    String gone = test.call();
+    test.pass(ofSeconds(5));
+    test.kill(gone);
+    test.pass(ofSeconds(10));
+    test.call();
+    test.pass(ofSeconds(10));
+    assertThat(stream.requestEnded).isFalse();
+    test.pass(ofMillis(600));
+    assertThat(stream.requestEnded).isTrue();
+  }
+
+  @Test
+  void oneWaitingCallEndsOnlyOnePostponement() {
+    test = new InvokerFixture(HANDLER, false, 3);
+    for (int i = 0; i < 3; i++) {
+      announceClosure(HOUR);
+    }
+    test.call();
+    test.pass(ofMillis(10_600));
+    test.service.streams.stream()
+        .filter(stream -> stream.requestEnded)
+        .toList()
+        .forEach(stream -> stream.says(suspension(2)));
+    test.pass(ofSeconds(5));
+    assertThat(test.service.streams).hasSize(4).filteredOn(s -> s.requestEnded).hasSize(1);
+  }
+
+  @Test
+  void waitOfHalfAMinuteIsReportedWithTheHandlersThatHoldTheSlots() {
+    test = new InvokerFixture(USUAL_TIMEOUTS, false, 1);
+    announceClosure(HOUR);
+    String waiting = test.callService("Mailer");
+    test.pass(ofSeconds(29));
+    assertThat(problem()).isEmpty();
+    test.pass(ofSeconds(2));
+    assertThat(problem().orElseThrow()).contains("calls of Greeter/greet hold all slots");
+    assertThat(test.status(waiting).getLastError()).isEqualTo(PostponedSlots.WAITS);
+
+    test.kill(waiting);
+    test.pass(ofSeconds(1));
+    assertThat(problem()).isEmpty();
+  }
+
+  @Test
+  void formerLeaderReportsNoWait() {
+    test = new InvokerFixture(USUAL_TIMEOUTS, false, 1);
+    announceClosure(HOUR);
+    test.call();
+    test.pass(ofSeconds(31));
+    assertThat(problem()).isPresent();
+    test.loseLeadership();
+    assertThat(problem()).isEmpty();
+  }
+
+  @Test
+  void waitIsNotReportedIfAnAttemptWithoutAClosureHoldsASlot() {
+    test = new InvokerFixture(USUAL_TIMEOUTS, false, 2);
+    announceClosure(HOUR);
+    test.callAndAccept();
+    test.call();
+    test.pass(ofSeconds(31));
+    assertThat(problem()).isEmpty();
+  }
+}
