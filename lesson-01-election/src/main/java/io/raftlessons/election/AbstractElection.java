@@ -273,7 +273,7 @@ public abstract class AbstractElection implements Election {
   /**
    * Counts a vote for this server in the current term, and decides whether it has won. Votes can
    * arrive late or twice. The server's own vote arrives here, too, when it is on disk. A new leader
-   * begins with a restarted timer.
+   * begins with a restarted timer. The candidate need not be a voter.
    *
    * <p>A term must never have two leaders, and a server must never lead a term that it could forget
    * in a crash.

@@ -10,6 +10,15 @@ public final class ChangingElectorate implements Electorate {
   private final SortedSet<String> voters = new TreeSet<>();
   private final SortedSet<String> members = new TreeSet<>();
 
+  /** The servers that have lost their vote by a change that is not committed. */
+  private final SortedSet<String> leaving = new TreeSet<>();
+
+  /** The two ways in which a server loses its vote. */
+  public enum Loss {
+    REMOVED,
+    DEMOTED
+  }
+
   public ChangingElectorate(Collection<String> voters) {
     voters.forEach(this::voter);
   }
@@ -29,6 +38,28 @@ public final class ChangingElectorate implements Electorate {
   public void remove(String id) {
     members.remove(id);
     voters.remove(id);
+  }
+
+  /**
+   * Takes the vote of a server, which may still campaign and lead (thesis 4.2.2).
+   *
+   * @return sentences that describe this electorate for the message of a test
+   */
+  public String takeVote(String id, Loss loss) {
+    if (loss == Loss.REMOVED) {
+      remove(id);
+    } else {
+      nonvoter(id);
+    }
+    leaving.add(id);
+    String change = loss == Loss.REMOVED ? "removal" : "demotion";
+    return "The voters are %s. %s has no vote, but its %s is not committed."
+        .formatted(voters, id, change);
+  }
+
+  @Override
+  public boolean mayCampaign(String id) {
+    return votes(id) || leaving.contains(id);
   }
 
   @Override

@@ -13,6 +13,9 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 @Tag("release")
 class DataRuleLimitTest {
+  private static final String HALF =
+      "electorate.members().stream().filter(electorate::votes).count() / 2";
+
   @Test
   void quorumWithoutACheckOfTheOwnVoteFailsNoTest() throws IOException {
     assertThat(failuresIfWonBy("electorate.isQuorum(votes::contains)")).isEmpty();
@@ -20,8 +23,23 @@ class DataRuleLimitTest {
 
   @Test
   void countThatOnlyAVoteOfANonmemberMisleadsFailsHarmlessly() throws IOException {
-    String voters = "electorate.members().stream().filter(electorate::votes).count()";
-    assertThat(failuresIfWonBy("votes.size() > " + voters + " / 2"))
+    String counted = "votes.size() - (electorate.votes(step.self()) ? 0 : 1)";
+    assertThat(failuresIfWonBy(counted + " > " + HALF))
+        .singleElement()
+        .matches(HarmlessFailure::isIn);
+  }
+
+  @Test
+  void candidateThatCountsItselfWithoutAVoteEndangersData() throws IOException {
+    assertThat(failuresIfWonBy("votes.size() > " + HALF))
+        .anyMatch(why -> !HarmlessFailure.isIn(why));
+  }
+
+  @Test
+  void candidateThatNeverWinsWithoutAVoteFailsHarmlessly() throws IOException {
+    assertThat(
+            failuresIfWonBy(
+                "electorate.votes(step.self()) && electorate.isQuorum(votes::contains)"))
         .singleElement()
         .matches(HarmlessFailure::isIn);
   }

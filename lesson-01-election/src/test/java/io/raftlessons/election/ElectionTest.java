@@ -15,6 +15,7 @@ import static io.raftlessons.election.ElectionFixture.group;
 import static io.raftlessons.election.ElectionFixture.started;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlessons.core.ChangingElectorate.Loss;
 import io.raftlessons.core.Effect.RoleChanged;
 import io.raftlessons.core.Effect.SaveHardState;
 import io.raftlessons.core.Effect.SendNow;
@@ -29,6 +30,7 @@ import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
 import io.raftlessons.wire.Envelope;
 import io.raftlessons.wire.Envelope.BodyCase;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -143,6 +145,22 @@ class ElectionTest {
         assertCampaign(voters, false);
         assertCampaign(voters, true);
       }
+      for (Loss loss : Loss.values()) {
+        assertCampaignWithoutVote(1, loss);
+        assertCampaignWithoutVote(3, loss);
+      }
+    }
+
+    private static void assertCampaignWithoutVote(int voters, Loss loss) {
+      ElectionFixture server = started(voters + 1);
+      String situation = server.electorate.takeVote("s1", loss) + "\ns1 started an election.";
+      server.campaign(false);
+      expect(situation, "The role of s1", server.core.role(), Role.CANDIDATE);
+      expect(
+          situation,
+          "The list of servers that got a RequestVote",
+          server.sent(BodyCase.REQUEST_VOTE).stream().map(Envelope::getTo).toList(),
+          servers(voters + 1).subList(1, voters + 1));
     }
 
     private static void assertCampaign(int voters, boolean transfer) {
@@ -400,7 +418,7 @@ class ElectionTest {
     /**
      * The numbers include groups of even size, where half of the votes is not enough. A member
      * without a vote hides this mistake if the members are counted instead of the voters, and its
-     * absence hides others.
+     * absence hides others. A candidate that has lost its vote needs one more from the others.
      */
     @Points(1)
     @Exercise({"1.4", "1.2"})
@@ -409,12 +427,39 @@ class ElectionTest {
     @ParameterizedTest(name = "a group of {0} needs {1} more votes")
     @CsvSource({"1, 0", "2, 1", "3, 1", "4, 2", "5, 2", "6, 3", "7, 3"})
     void majorityOfVotesMakesALeader(int servers, int needed) {
-      assertMajority(group(servers).start(), servers, needed, "all members vote");
-      assertMajority(group(servers).nonvoter("n1").start(), servers, needed, "n1 is a non-voter");
+      List<String> tooCautious = new ArrayList<>();
+      assertMajority(group(servers).start(), servers, needed, "all members vote", tooCautious);
+      assertMajority(
+          group(servers).nonvoter("n1").start(), servers, needed, "n1 is a non-voter", tooCautious);
+      for (Loss loss : Loss.values()) {
+        assertMajorityWithoutOwnVote(servers, needed + 1, loss, tooCautious);
+      }
+      HarmlessFailure.throwFirstOf(tooCautious);
+    }
+
+    /** Thesis 4.2.2: a server campaigns until its removal is committed, but has no vote. */
+    private static void assertMajorityWithoutOwnVote(
+        int voters, int majority, Loss loss, List<String> tooCautious) {
+      ElectionFixture server = started(voters + 1);
+      String situation = server.electorate.takeVote("s1", loss) + "\n";
+      server.campaign(false);
+      server.persist();
+      for (int votes = 0; votes < majority; votes++) {
+        expect(
+            situation + "s1 has voted for itself, and so have " + votes + " of the voters.",
+            "The role of s1",
+            server.core.role(),
+            Role.CANDIDATE);
+        server.receive(vote("s" + (votes + 2), 1, true));
+      }
+      if (server.core.role() != Role.LEADER) {
+        tooCautious.add(
+            situation + majority + " of the voters have voted for s1. It must become the leader.");
+      }
     }
 
     private static void assertMajority(
-        ElectionFixture server, int servers, int needed, String members) {
+        ElectionFixture server, int servers, int needed, String members, List<String> tooCautious) {
       server.becomeCandidate();
       if (needed == 0) {
         server.persist();
@@ -430,14 +475,15 @@ class ElectionTest {
             Role.CANDIDATE);
         server.receive(vote("s" + (1 + needed), 1, true));
       }
-      HarmlessFailure.throwIf(
-          server.core.role() != Role.LEADER,
-          String.format(
-              Locale.ROOT,
-              "The candidate has %d of %d votes, including its own (%s). It must become the leader.",
-              needed + 1,
-              servers,
-              members));
+      if (server.core.role() != Role.LEADER) {
+        tooCautious.add(
+            String.format(
+                Locale.ROOT,
+                "The candidate has %d of %d votes, including its own (%s). It must become the leader.",
+                needed + 1,
+                servers,
+                members));
+      }
     }
 
     @Test

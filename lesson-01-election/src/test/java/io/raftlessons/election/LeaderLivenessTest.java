@@ -14,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
+import io.raftlessons.core.ChangingElectorate.Loss;
 import io.raftlessons.core.Effect.RoleChanged;
 import io.raftlessons.core.Effect.SaveHardState;
 import io.raftlessons.core.Role;
@@ -103,6 +104,10 @@ class LeaderLivenessTest {
       assertStays(started(2).becomeLeader(), "s2");
       assertStays(started(4).becomeLeader(), "s2", "s4");
       assertStays(group(3).nonvoter("n1").start().becomeLeader(), "s3");
+      for (Loss loss : Loss.values()) {
+        assertStays(leaderWithoutVote(1, loss), "s2");
+        assertStays(leaderWithoutVote(3, loss), "s2", "s4");
+      }
     }
 
     /** Only voters count for the quorum, and half of them are not enough. */
@@ -116,9 +121,18 @@ class LeaderLivenessTest {
       assertStepsDown(started(4).becomeLeader(), "s2");
       assertStepsDown(started(2).becomeLeader());
       assertStepsDown(group(2).nonvoter("n1").start().becomeLeader(), "n1");
-      ElectionFixture demoted = started(4).becomeLeader();
-      demoted.electorate.nonvoter("s1");
-      assertStepsDown(demoted, "s2");
+      for (Loss loss : Loss.values()) {
+        assertStepsDown(leaderWithoutVote(1, loss));
+        assertStepsDown(leaderWithoutVote(2, loss), "s2");
+        assertStepsDown(leaderWithoutVote(3, loss), "s2");
+      }
+    }
+
+    /** Returns a leader that has just removed or demoted itself, and left some voters. */
+    private static ElectionFixture leaderWithoutVote(int voters, Loss loss) {
+      ElectionFixture leader = started(voters + 1).becomeLeader();
+      leader.electorate.takeVote("s1", loss);
+      return leader;
     }
 
     private static void assertStays(ElectionFixture leader, String... heard) {

@@ -13,6 +13,7 @@ import static io.raftlessons.election.ElectionFixture.group;
 import static io.raftlessons.election.ElectionFixture.started;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlessons.core.ChangingElectorate.Loss;
 import io.raftlessons.core.Effect.SaveHardState;
 import io.raftlessons.core.Effect.SendNow;
 import io.raftlessons.core.Role;
@@ -86,6 +87,22 @@ class PreVoteTest {
             asking.sent(BodyCase.PRE_VOTE).stream().map(Envelope::getTo).toList(),
             servers(voters).subList(1, voters));
       }
+      for (Loss loss : Loss.values()) {
+        assertAsksWithoutVote(1, loss);
+        assertAsksWithoutVote(3, loss);
+      }
+    }
+
+    private static void assertAsksWithoutVote(int voters, Loss loss) {
+      ElectionFixture server = started(voters + 1);
+      String situation = server.electorate.takeVote("s1", loss) + "\nThe timer of s1 expired.";
+      server.wakeUp();
+      expect(situation, "The role of s1", server.core.role(), Role.FOLLOWER);
+      expect(
+          situation,
+          "The list of servers that got a PreVote",
+          server.sent(BodyCase.PRE_VOTE).stream().map(Envelope::getTo).toList(),
+          servers(voters + 1).subList(1, voters + 1));
     }
 
     @Points(1)
@@ -123,6 +140,26 @@ class PreVoteTest {
           "The term of s1",
           server.core.currentTerm(),
           1);
+      for (Loss loss : Loss.values()) {
+        assertMajorityWithoutOwnVote(servers, needed + 1, loss);
+      }
+    }
+
+    private static void assertMajorityWithoutOwnVote(int voters, int majority, Loss loss) {
+      ElectionFixture server = started(voters + 1);
+      String situation = server.electorate.takeVote("s1", loss) + "\n";
+      server.wakeUp();
+      List<Envelope> requests = server.sent(BodyCase.PRE_VOTE);
+      HarmlessFailure.throwIfSetUpFailed(
+          requests.isEmpty(), situation + "The timer of s1 expired. It must ask for pre-votes.");
+      for (int grants = 1; grants <= majority; grants++) {
+        server.receive(preVoteGranted("s" + (grants + 1), requests.get(0)));
+        expect(
+            situation + "s1 has the pre-votes of " + grants + " of the voters.",
+            "The role of s1",
+            server.core.role(),
+            grants < majority ? Role.FOLLOWER : Role.CANDIDATE);
+      }
     }
 
     @Test

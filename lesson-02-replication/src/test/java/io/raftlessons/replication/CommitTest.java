@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.raftlessons.core.ChangingElectorate;
+import io.raftlessons.core.ChangingElectorate.Loss;
 import io.raftlessons.core.Role;
 import io.raftlessons.course.Bugs;
 import io.raftlessons.course.Exercise;
@@ -56,17 +57,31 @@ class CommitTest {
    * @param onDisk how many entries s1, s2 and so on have on disk
    */
   private void assertCommitsWithDisks(long index, String nonvoter, List<Integer> onDisk) {
-    List<String> members = servers(onDisk.size());
-    ChangingElectorate electorate = new ChangingElectorate(members);
-    ReplicationFixture f =
-        group(members.size()).electorate(electorate).start().lead().requireNoop();
-    String situation =
-        "Leader s1 has appended four entries. The disks of %s end at the indexes %s"
-            .formatted(members, onDisk);
+    ChangingElectorate electorate = new ChangingElectorate(servers(onDisk.size()));
+    ReplicationFixture f = group(onDisk.size()).electorate(electorate).start().lead().requireNoop();
     if (!nonvoter.isEmpty()) {
       electorate.nonvoter(nonvoter);
-      situation += ". " + nonvoter + " has no vote";
     }
+    assertCommitsFourEntries(
+        f, index, nonvoter.isEmpty() ? "" : nonvoter + " has no vote.\n", onDisk);
+  }
+
+  /** Checks the same for a leader that has removed itself, and for one that has demoted itself. */
+  private void assertCommitsWithoutOwnVote(long index, List<Integer> onDisk) {
+    for (Loss loss : Loss.values()) {
+      ChangingElectorate electorate = new ChangingElectorate(servers(onDisk.size()));
+      ReplicationFixture f =
+          group(onDisk.size()).electorate(electorate).start().lead().requireNoop();
+      assertCommitsFourEntries(f, index, electorate.takeVote("s1", loss) + "\n", onDisk);
+    }
+  }
+
+  private void assertCommitsFourEntries(
+      ReplicationFixture f, long index, String whoVotes, List<Integer> onDisk) {
+    List<String> members = servers(onDisk.size());
+    String situation =
+        "%sLeader s1 has appended four entries. The disks of %s end at the indexes %s"
+            .formatted(whoVotes, members, onDisk);
     for (String data : List.of("a", "b", "c")) {
       f.propose(data);
     }
@@ -216,7 +231,10 @@ class CommitTest {
     HarmlessFailure.throwFirstOf(tooCautious);
   }
 
-  /** Half of the voters are no majority, and the copy of a nonvoter does not count. */
+  /**
+   * Half of the voters are no majority, and the copy of a nonvoter does not count, not even the
+   * leader's own.
+   */
   @Points(1)
   @Exercise({"2.5", "2.1", "2.4"})
   @Rule("LD-4")
@@ -244,7 +262,9 @@ class CommitTest {
     assertCommitsWithDisks(1, "", List.of(4, 1));
     assertCommitsWithDisks(2, "s3", List.of(4, 2, 4));
     assertCommitsWithDisks(2, "s4", List.of(4, 1, 2, 4));
-    assertCommitsWithDisks(2, "s1", List.of(4, 1, 3, 2));
+    assertCommitsWithoutOwnVote(2, List.of(4, 2));
+    assertCommitsWithoutOwnVote(1, List.of(4, 1, 3));
+    assertCommitsWithoutOwnVote(2, List.of(4, 1, 3, 2));
     HarmlessFailure.throwFirstOf(tooCautious);
   }
 

@@ -9,6 +9,7 @@ import static io.raftlessons.replication.ReplicationFixture.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.core.ChangingElectorate;
+import io.raftlessons.core.ChangingElectorate.Loss;
 import io.raftlessons.core.Gate;
 import io.raftlessons.core.Role;
 import io.raftlessons.core.Step;
@@ -198,7 +199,25 @@ class ReadsTest {
     for (int voters = 2; voters <= 4; voters++) {
       assertOnlyVotersFromTheRoundOnCount(voters);
     }
+    for (Loss loss : Loss.values()) {
+      for (int voters = 1; voters <= 3; voters++) {
+        assertLeaderWithoutVoteDoesNotCount(voters, loss);
+      }
+    }
     HarmlessFailure.throwFirstOf(tooCautious);
+  }
+
+  private void assertLeaderWithoutVoteDoesNotCount(int voters, Loss loss) {
+    ChangingElectorate electorate = new ChangingElectorate(servers(voters + 1));
+    ReplicationFixture f = group(voters + 1).electorate(electorate).start().leadSettled();
+    String situation = electorate.takeVote("s1", loss) + "\nLeader s1 got read 1, and ";
+    f.read(1);
+    int majority = voters / 2 + 1;
+    for (int answers = 0; answers < majority; answers++) {
+      assertConfirmed(f, situation + answers + " of the voters answered its round.", List.of());
+      f.answersRound("s" + (answers + 2), 1);
+    }
+    assertConfirmed(f, situation + majority + " of the voters answered its round.", List.of(1L));
   }
 
   /** Lets a read wait for round 2, while heartbeats start the rounds before and after it. */

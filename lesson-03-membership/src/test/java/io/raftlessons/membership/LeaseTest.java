@@ -197,7 +197,10 @@ class LeaseTest {
               + voters
               + " voters. A nonvoter has answered its heartbeat, but a quorum needs one more voter.");
     }
-    checkLeaderWithoutVote();
+    for (int otherVoters = 1; otherVoters <= 3; otherVoters++) {
+      checkLeaderWithoutVote(otherVoters, new Change.RemoveServer("s1"));
+      checkLeaderWithoutVote(otherVoters, new Change.DemoteVoter("s1"));
+    }
     f.answer("s2", round);
     assertServedByLease(f);
     for (int voters : new int[] {2, 4, 5}) {
@@ -216,14 +219,21 @@ class LeaseTest {
     return f;
   }
 
-  private static void checkLeaderWithoutVote() {
-    ReadFixture f = ReadFixture.of(3, LEASES).leadSettled();
-    f.answer("s2", f.heartbeat());
-    f.step(s -> f.membership.change(s, 1, new Change.RemoveServer("s1"), 0, Long.MAX_VALUE));
-    // The tests of exercises 3.1 and 3.2 report a removal that does not begin.
+  private static void checkLeaderWithoutVote(int otherVoters, Change change) {
+    ReadFixture f = ReadFixture.of(otherVoters + 1, LEASES).leadSettled();
+    long round = f.heartbeat();
+    int answers = otherVoters / 2;
+    for (int voter = 2; voter <= answers + 1; voter++) {
+      f.answer("s" + voter, round);
+    }
+    f.step(s -> f.membership.change(s, 1, change, 0, Long.MAX_VALUE));
+    // The tests of exercises 3.1 and 3.2 report a change that does not begin.
     if (!f.history.votes("s1")) {
+      String verb = change instanceof Change.RemoveServer ? "removing" : "demoting";
       assertNoLease(
-          f, "s1 is removing itself. Of the voters s2 and s3, only s2 has answered its heartbeat.");
+          f,
+          "s1 is %s itself. Its heartbeat has the answers of %s of %s voters."
+              .formatted(verb, answers, otherVoters));
     }
   }
 
