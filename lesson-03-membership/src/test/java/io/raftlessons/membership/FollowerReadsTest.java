@@ -15,6 +15,7 @@ import io.raftlessons.course.Exercise;
 import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
+import io.raftlessons.course.TestNote;
 import io.raftlessons.replication.ReadEffect.ReadFailed;
 import io.raftlessons.replication.ReadEffect.ReadReady;
 import io.raftlessons.replication.ReadEffect.Reason;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestReporter;
 
 /**
  * Tests reads at followers: with a read index from the leader, and with a maximum age (thesis 6.4).
@@ -350,7 +352,7 @@ class FollowerReadsTest {
   @Rule("UN-62")
   @Bugs("R20-at-once")
   @Test
-  void repeatedRequestIsAnsweredOnce() {
+  void repeatedRequestIsAnsweredOnce(TestReporter reporter) {
     ReadFixture f = ReadFixture.of(3, ReadOptions.DEFAULTS).leadSettled();
     f.ask("s2", 9);
     expect(
@@ -368,6 +370,16 @@ class FollowerReadsTest {
             "s2 repeated a request that still waits.\n"
                 + "s1 sent new AppendEntries, but should ignore the repetition.")
         .isEmpty();
+    assertThat(f.toldTo("s2"))
+        .withFailMessage(
+            "s2 repeated a request that still waits.\n"
+                + "s1 answered with an index, but should wait for a quorum.")
+        .noneMatch(ReadIndexReply::getReady);
+    TestNote.addIf(
+        !f.toldTo("s2").isEmpty(),
+        reporter,
+        "s1 refuses a repeated request that still waits. A follower's read then fails whenever "
+            + "the quorum takes longer than a heartbeat interval. Ignore the repetition.");
     f.answer("s3", round);
     expect(
         "s2 sent request 9 twice, and a quorum has confirmed the read.",

@@ -14,7 +14,8 @@ import java.util.stream.Stream;
  *
  * @param lines the text for the console
  * @param score the score; empty unless the whole lesson was graded
- * @param warnings what the student should know about the files, one line each
+ * @param warnings what the student should know about the files and about tests that have passed,
+ *     one line each
  * @param red the failed tests, of which the first says best what is wrong
  * @param output what the student's code printed in the first failed test, or else in the first test
  *     in which it printed
@@ -58,7 +59,7 @@ public record GradeReport(
         details.red().isEmpty(),
         lines,
         Optional.of(score),
-        score.warnings(),
+        warnings(score),
         rows(score),
         red(score, details),
         output);
@@ -71,10 +72,14 @@ public record GradeReport(
         details.lines().stream().allMatch(line -> line.grade().state() == State.PASSED),
         lines,
         Optional.empty(),
-        score.warnings(),
+        warnings(score),
         rows(score),
         red(score, details),
         output);
+  }
+
+  private static List<String> warnings(Score score) {
+    return Stream.concat(score.warnings().stream(), score.notes().stream()).toList();
   }
 
   private static List<Row> rows(Score score) {

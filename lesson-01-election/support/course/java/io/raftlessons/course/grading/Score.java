@@ -79,6 +79,19 @@ public record Score(
     return lines;
   }
 
+  /** Returns a line for each test that has passed with a note. */
+  List<String> notes() {
+    return lines().stream()
+        .filter(line -> line.grade().state() == State.PASSED && !line.grade().why().isEmpty())
+        .map(
+            line ->
+                "Note on "
+                    + line.test().exercise()
+                    + ", which costs no points: "
+                    + line.grade().why())
+        .toList();
+  }
+
   /** Returns the tests in the order of a report: first by section, and then by exercise. */
   static List<GradedTest> sorted(List<GradedTest> tests) {
     return tests.stream()

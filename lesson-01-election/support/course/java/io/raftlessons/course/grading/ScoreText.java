@@ -60,6 +60,7 @@ public final class ScoreText {
     addNames(tail, "not started", ScoreText::waits, this::withNeededExercises);
     addNotRun(tail);
     addWarnings(tail);
+    score.notes().forEach(note -> tail.add("  " + note));
     tail.add("  " + sections());
     if (mine) {
       tail.add(new NextExercise(score, details).inWords());
@@ -78,10 +79,9 @@ public final class ScoreText {
             .findFirst()
             .map(id -> "Next: ./lab %s (%s)".formatted(id, score.title(id)))
             .orElse("Next: ./lab grades all exercises together");
-    return around(
-        List.of(next.verdict()),
-        List.of(details.red().isEmpty() ? right : next.inWords()),
-        PRINTED_WITH_A_SCORE);
+    List<String> tail = new ArrayList<>(score.notes());
+    tail.add(details.red().isEmpty() ? right : next.inWords());
+    return around(List.of(next.verdict()), tail, PRINTED_WITH_A_SCORE);
   }
 
   /** Returns the report on a run of some tests, which has no score. */
@@ -100,7 +100,7 @@ public final class ScoreText {
                 score.lesson().number(),
                 green,
                 ran));
-    List<String> tail = new ArrayList<>();
+    List<String> tail = new ArrayList<>(score.notes());
     addNames(tail, "not started", ScoreText::waits, this::withNeededExercises);
     return around(head, tail, MAX_LINES);
   }

@@ -9,7 +9,7 @@ import java.util.Locale;
  * @param total the number of parts. The parts of a simulation are its seeds, and every other test
  *     is a single part
  * @param why the failure in one or more lines. For a test that is not started, this is the exercise
- *     that it needs; for a test that passed, it is ""
+ *     that it needs; for a test that passed, it is its note, or ""
  * @param trace the path of the page that shows the failure, or ""
  */
 public record Grade(

@@ -2,6 +2,7 @@ package io.raftlessons.course.testrun;
 
 import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.course.SharedCredit;
+import io.raftlessons.course.TestNote;
 import io.raftlessons.course.testrun.Grade.State;
 import java.util.Map;
 import java.util.TreeMap;
@@ -115,7 +116,8 @@ public final class TestTally {
     }
     if (failure == null) {
       int parts = Integer.parseInt(said.getOrDefault(SharedCredit.TOTAL, "1"));
-      return new Grade(id, State.PASSED, parts, parts, millis, "", "");
+      return new Grade(
+          id, State.PASSED, parts, parts, millis, said.getOrDefault(TestNote.KEY, ""), "");
     }
     Failure read = new Failure(failure);
     if (read.isNotRun()) {

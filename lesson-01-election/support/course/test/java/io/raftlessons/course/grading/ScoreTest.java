@@ -8,10 +8,12 @@ import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.NotStarted;
 import io.raftlessons.course.Section;
+import io.raftlessons.course.TestNote;
 import io.raftlessons.course.exercise.Assignment;
 import io.raftlessons.course.testrun.Failure;
 import io.raftlessons.course.testrun.Grade;
 import io.raftlessons.course.testrun.Grade.State;
+import io.raftlessons.course.testrun.TestTally;
 import io.raftlessons.course.testrun.TestTimeLimit;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -120,6 +122,18 @@ class ScoreTest {
     Score score = Score.of(LESSON, "yours", List.of(rule), List.of(passed(rule)));
     assertThat(new ScoreText(score.with(List.of("warning: a", "warning: b")), true).lines())
         .contains("  warning: a (and 1 more)");
+  }
+
+  @Test
+  void noteOfAPassedTestIsShownAndCostsNoPoints() throws IOException {
+    GradedTest rule = test("1.1", 10, Section.RULES);
+    TestTally tally = new TestTally(rule.id());
+    TestNote.addIf(true, tally::noteEntries, "s1 is slow.");
+    tally.finished("", null);
+
+    assertThat(text(List.of(rule), List.of(tally.grade())))
+        .anyMatch(line -> line.contains("10/10"))
+        .contains("  Note on 1.1, which costs no points: s1 is slow.");
   }
 
   private static GradedTest ofRule(String rule, int points, Section section) {
