@@ -73,6 +73,21 @@ class StoryTest {
   }
 
   @Test
+  void leaderThatGoesOnInAHigherTermIsNotAccusedOfCountingVotes() throws IOException {
+    Story story = story(variant("noStepDown"), Goal.ELECTION);
+
+    assertThat(story.seen()).endsWith("it has not asked for votes in this term.");
+    assertThat(story.cause()).contains("go on as a leader after it has adopted a higher term");
+  }
+
+  @Test
+  void storyOfDifferentLogsNamesTheEntriesThatDiffer() throws IOException {
+    Story story = story(variant("prevTermUnchecked"), Goal.CRASHES);
+
+    assertThat(story.seen()).containsPattern("s\\d has saved (.+), but s\\d has saved (?!\\1\\.)");
+  }
+
+  @Test
   void leaderThatFailsWhileItStepsDownIsNotShownAsALeaderOfTheNewTerm() {
     StoryPlay play = new StoryPlay(Implementation.of(FailsWhenDeposed::new), Goal.ELECTION);
     CommandRun run = new CommandRun(play.servers(), play.commands(), play.wording(), play.checks());

@@ -43,6 +43,12 @@ final class Causes {
     if (reply >= 0) {
       return Optional.of(indexesOfReply(reply));
     }
+    if (readsBeforeItsSnapshot()) {
+      return Optional.of(
+          String.format(
+              "Does %s look up an index that its snapshot covers? Its log begins after index %s.",
+              Words.server(culprit), group.referee.disk(culprit).snapshot().index()));
+    }
     for (int i = last(); i >= 0; i--) {
       String cause = causeAt(i);
       if (!cause.isEmpty()) {
@@ -68,10 +74,11 @@ final class Causes {
   /**
    * Returns the position of the move whose reply has most likely brought a bad index to the leader.
    * Prefers the last reply with an index outside of the leader's log, and otherwise takes the last
-   * reply. Returns -1 if the leader has received no reply.
+   * reply if that is a refusal. Returns -1 if no reply stands out.
    */
   private int replyWithSuspectIndex() {
     int newest = -1;
+    boolean isRefusal = false;
     for (int i = last(); i >= 0; i--) {
       if (moves.get(i).detail() instanceof Sent sent
           && sent.message() instanceof AppendEntriesReply reply
@@ -81,10 +88,22 @@ final class Causes {
         if (index < 0 || index > group.referee.saved(sent.to()).log().size()) {
           return i;
         }
-        newest = Math.max(newest, i);
+        if (newest < 0) {
+          newest = i;
+          isRefusal = !reply.success();
+        }
       }
     }
-    return newest;
+    return isRefusal && !readsBeforeItsSnapshot() ? newest : -1;
+  }
+
+  /** Returns whether a server with a snapshot has used a negative position in a list. */
+  private boolean readsBeforeItsSnapshot() {
+    String seen = group.broken().map(BrokenRule::getMessage).orElse("");
+    return throwsAboutIndex()
+        && (seen.contains("Index -") || seen.contains("fromIndex = -"))
+        && culprit >= 0
+        && group.referee.disk(culprit).snapshot().index() > 0;
   }
 
   private String indexesOfReply(int i) {
@@ -114,8 +133,24 @@ final class Causes {
     if (!(move.detail() instanceof Sent reply) || (culprit >= 0 && reply.to() != culprit)) {
       return "";
     }
+    if (deposes(reply)) {
+      return String.format(
+          "Does %s go on as a leader after it has adopted a higher term? It has won term %s, and has received term %s%s.",
+          Words.server(culprit), group.referee.server(culprit).campaignTerm, reply.term(), told(i));
+    }
     String old = culprit < 0 ? "" : oldConfirmation(reply, i);
     return old.isEmpty() ? replyToOldRequest(reply, i) : old;
+  }
+
+  /** Returns whether a message has brought a former leader the term in which it acts wrongly. */
+  private boolean deposes(Sent message) {
+    if (culprit < 0 || !winsWrongly()) {
+      return false;
+    }
+    WatchedServer server = group.referee.server(culprit);
+    return message.term() == server.statedTerm
+        && message.term() > server.campaignTerm
+        && group.referee.term(server.campaignTerm).leader == culprit;
   }
 
   /** Describes a confirmation that is older than the term or the request that it may count for. */

@@ -15,15 +15,26 @@ import java.util.TreeMap;
 /** The rules of stage 3. They judge the saved states, because all servers can crash at any time. */
 final class CrashRules implements Rules {
   /** What an index and a term must determine in every log. */
-  private record Content(String command, int termBefore) {}
+  private record Content(String command, int termBefore) {
+    String inWords(int index, int term) {
+      String entry = Words.entry(index, new Entry(term, command));
+      return index == 1 ? entry : entry + " after " + (index - 1) + ":" + termBefore;
+    }
+  }
+
+  /** The content of an entry, and the server that has saved that entry first. */
+  private record Copy(int server, Content content) {}
 
   private final Referee referee;
 
   /** Every entry that was ever saved, by its {@link Term#rank}. */
-  private final Map<Long, Content> contents = new TreeMap<>();
+  private final Map<Long, Copy> contents = new TreeMap<>();
 
   /** The index of each saved entry with a command of the checker. Those commands all differ. */
   private final Map<Entry, Integer> indexes = new HashMap<>();
+
+  /** The index of the snapshot in each server's last save. */
+  private final Map<Integer, Integer> snapshotIndexes = new HashMap<>();
 
   CrashRules(Referee referee) {
     this.referee = referee;
@@ -122,18 +133,53 @@ final class CrashRules implements Rules {
         && log.get(same).equals(before.log().get(same))) {
       same++;
     }
+    int snapshotIndex = referee.disk(server.id).snapshot().index();
+    boolean hasNewSnapshot = snapshotIndex != snapshotIndexes.getOrDefault(server.id, 0);
+    snapshotIndexes.put(server.id, snapshotIndex);
     for (int index = same + 1; index <= log.size(); index++) {
-      Content content = new Content(log.get(index - 1).command(), termAt(log, index - 1));
-      Content first = contents.putIfAbsent(Term.rank(index, termAt(log, index)), content);
-      if (first != null && !first.equals(content)) {
-        throw Rule.LOG_MATCHING.broken(
-            "%s saves %s, but a log that was saved earlier with this index and term differs up to that entry. %s",
-            server, Words.entry(index, log.get(index - 1)), logs());
+      Entry entry = log.get(index - 1);
+      Copy copy = new Copy(server.id, new Content(entry.command(), termAt(log, index - 1)));
+      Copy first = contents.putIfAbsent(Term.rank(index, entry.term()), copy);
+      if (first != null && !first.content().equals(copy.content())) {
+        throw mismatch(index, entry.term(), first, copy);
       }
-      requireOneIndex(server, index, log.get(index - 1));
+      requireOneIndex(server, index, entry);
+      if (first == null && hasNewSnapshot) {
+        requireOrigin(server, index, entry);
+      }
     }
     if (same < Math.max(log.size(), before.log().size())) {
       requireAppliedIsSafe();
+    }
+  }
+
+  /** Names both copies of an entry in full, because the words for a whole log omit commands. */
+  private BrokenRule mismatch(int index, int term, Copy first, Copy second) {
+    // The leader creates the entry, so another server's copy is wrong even if it was saved first.
+    boolean isFirstWrong =
+        referee.term(term).leader == second.server() && first.server() != second.server();
+    Copy wrong = isFirstWrong ? first : second;
+    Copy right = isFirstWrong ? second : first;
+    return Rule.LOG_MATCHING.broken(
+        "%s has saved %s, but %s has saved %s.",
+        Words.server(wrong.server()),
+        wrong.content().inWords(index, term),
+        Words.server(right.server()),
+        right.content().inWords(index, term));
+  }
+
+  /**
+   * Requires that a new snapshot has not moved an entry to another index. Without this rule, the
+   * story of such a mistake would end only when the leader uses that index.
+   */
+  private void requireOrigin(WatchedServer server, int index, Entry entry) {
+    Term origin = referee.term(entry.term());
+    if (origin.leader != RaftServer.NOBODY
+        && origin.leader != server.id
+        && !origin.entriesReceived.get(index * referee.size() + server.id)) {
+      throw Rule.APPENDED_ONCE.broken(
+          "%s saves %s, but it has received no entry of term %s for index %s.",
+          server, Words.entry(index, entry), entry.term(), index);
     }
   }
 

@@ -67,6 +67,9 @@ final class ElectionRules implements Rules {
               : "sends " + Words.message(term.firstAppend) + " as a leader";
       Rule rule =
           referee.goal.hasChanges() ? Rule.LEADER_HAS_MAJORITY_OF_VOTERS : Rule.LEADER_HAS_MAJORITY;
+      if (term.claimed[server.id] < 0) {
+        throw rule.broken("%s %s, but it has not asked for votes in this term.", server, act);
+      }
       throw rule.broken(
           "%s %s. Of %s, it has only the votes of %s in this term.",
           server, act, referee.votersInWords(voters), Words.serversOrNone(votes & voters));

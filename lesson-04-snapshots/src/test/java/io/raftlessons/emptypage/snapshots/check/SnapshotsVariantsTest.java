@@ -8,6 +8,7 @@ import io.raftlessons.emptypage.check.Rule;
 import io.raftlessons.emptypage.check.Story;
 import io.raftlessons.emptypage.lab.RaftLesson;
 import io.raftlessons.emptypage.lab.RaftVariantsContract;
+import io.raftlessons.emptypage.lab.Variant;
 import io.raftlessons.emptypage.lesson3.PlainRaft;
 import java.io.IOException;
 import java.util.List;
@@ -50,6 +51,34 @@ class SnapshotsVariantsTest extends RaftVariantsContract {
     String second = moves.stream().filter(move -> move.contains(" again)")).findAny().orElseThrow();
     String[] parts = second.split(" \\(the message of move | again\\)", -1);
     assertThat(moves.get(Integer.parseInt(parts[1]) - 1)).startsWith(parts[0]).isNotEqualTo(second);
+  }
+
+  @Test
+  void storyOfALogThatSurvivesAnInstallEndsAtTheFollower() throws IOException {
+    Story story =
+        storyOfEdit(
+            "next.index() - snapshot.index() : log.size()",
+            "next.index() - snapshot.index() : next.index() > lastIndex() ? 0 : log.size()");
+
+    assertThat(story.moves()).last().asString().contains("InstallSnapshot");
+    assertThat(story.seen()).startsWith(story.moves().get(story.moves().size() - 1).split(" ")[0]);
+  }
+
+  @Test
+  void exceptionAboutAnIndexInTheSnapshotDoesNotPointToAReply() throws IOException {
+    Story story =
+        storyOfEdit(
+            "private void advanceCommitIndex() {",
+            "private void advanceCommitIndex() { for (int v : voters) { termAt(matchIndex[v]); }");
+
+    assertThat(story.cause()).contains("look up an index that its snapshot covers");
+  }
+
+  private Story storyOfEdit(String find, String replace) throws IOException {
+    List<Variant.Edit> edits = List.of(new Variant.Edit(find, replace));
+    Variant variant = new Variant(RaftLesson.SNAPSHOTS, "edited", goal.number(), false, edits);
+    Implementation edited = variant.load(Variant.compile(List.of(variant)));
+    return Checker.check(edited, goal).story().orElseThrow();
   }
 
   @Test
