@@ -2,7 +2,6 @@ package io.raftlessons.emptypage.steps;
 
 import io.raftlessons.course.Chapter;
 import io.raftlessons.emptypage.RaftServer.AppendEntries;
-import io.raftlessons.emptypage.RaftServer.AppendEntriesReply;
 import io.raftlessons.emptypage.RaftServer.Entry;
 import io.raftlessons.emptypage.RaftServer.RequestVote;
 import io.raftlessons.emptypage.check.Goal;
@@ -74,7 +73,7 @@ public final class CommitChecks implements ChapterChecks {
         "s0 stops at entry 1, because the request has not compared its 2:1 (rule 3).");
   }
 
-  // Step 2. The follower s1 is your class, too.
+  // Step 2. The followers that answer are your class, too.
 
   private void commitsWithOneFollowerOfTwo(Scene scene) {
     ScriptedServer s0 = ScriptedServer.start(scene, 3);
@@ -86,7 +85,7 @@ public final class CommitChecks implements ChapterChecks {
     s0.expectApplied(List.of("a"), "s0 applies a, because s0 and s1 are a majority (rule 1).");
     s1.expectApplied(List.of("a"), "s0 sends its commitIndex, so s1 applies a (rule 2).");
     s0.propose("b");
-    s0.receive(1, new AppendEntriesReply(1, true, 0, 1, 0, 0));
+    s0.receiveLateSuccessOf(s1);
     s0.expectApplied(
         List.of("a"), "s0 does not apply b, which no follower has confirmed (rule 1).");
   }
@@ -103,16 +102,15 @@ public final class CommitChecks implements ChapterChecks {
 
   private void countsAFollowerThatIsAhead(Scene scene) {
     ScriptedServer s0 = ScriptedServer.start(scene, 5);
+    ScriptedServer s1 = s0.peer(1);
+    ScriptedServer s2 = s0.peer(2);
     s0.winElection();
+    s0.exchangeWith(s1, s2);
     s0.propose("a");
+    s0.replicateTo(s2, "a");
     s0.propose("b");
-    s0.tick(10);
-    s0.receive(1, new AppendEntriesReply(1, true, 0, 2, 0, 1));
-    s0.receive(2, new AppendEntriesReply(1, true, 0, 1, 0, 1));
-    scene.expect(
-        s0.outside().lastApplied() == 1,
-        "s0 applies only entry 1, which s0, s1 and s2 have (rule 1).",
-        s0.outside().appliedInWords());
+    s0.replicateTo(s1, "b");
+    s0.expectApplied(List.of("a"), "s0 applies only a, which s0, s1 and s2 have (rule 1).");
   }
 
   /** Plays the panels (c) and (e) of Figure 8. */
@@ -122,26 +120,32 @@ public final class CommitChecks implements ChapterChecks {
     s0.receive(2, new AppendEntries(1, 0, 0, List.of(A1), 0));
     s1.receive(2, new AppendEntries(1, 0, 0, List.of(A1), 0));
     s0.winElection();
-    s0.receive(1, new AppendEntriesReply(2, true, 1, 0, 0, 0));
-    s0.expectApplied(List.of(), "s0 leads term 2, so it counts no copies of 1:1 (rule 1).");
-    s0.propose("d");
-    s0.receive(1, new AppendEntriesReply(2, true, 1, 0, 0, 0));
-    s0.expectApplied(List.of(), "s0 waits until a majority has an entry of term 2 (rule 1).");
+    s1.receiveRequestOf(s0);
+    s0.receiveFrom(s1);
+    // A leader that begins with a no-op has sent an entry of term 2, and may commit both.
+    if (s1.confirmedIndex() <= 1) {
+      s0.expectApplied(List.of(), "s0 leads term 2, so it counts no copies of 1:1 (rule 1).");
+      s0.propose("d");
+      s0.receiveLateSuccessOf(s1);
+      s0.expectApplied(List.of(), "s0 waits until a majority has an entry of term 2 (rule 1).");
+    } else {
+      s0.propose("d");
+    }
     s0.exchangeWith(s1);
     s0.expectApplied(List.of("a", "d"), "s0 commits d, and with it the older a (rule 1).");
   }
 
   private void countsNoCopiesOfAnEarlierTerm(Scene scene) {
     ScriptedServer s0 = ScriptedServer.start(scene, 5);
-    AppendEntriesReply success = new AppendEntriesReply(1, true, 0, 2, 0, 0);
+    ScriptedServer s1 = s0.peer(1);
     s0.winElection();
     scene.move("s0 is given two commands.", () -> List.of("a", "b").forEach(s0::propose));
-    s0.receive(1, success);
+    s0.replicateTo(s1, "b");
     s0.receive(2, new AppendEntries(2, 0, 0, List.of(D2), 0));
     s0.winElection();
     s0.propose("e");
-    s0.receive(1, success);
-    s0.receive(2, new AppendEntriesReply(3, true, 1, 1, 0, 0));
+    s0.receiveLateSuccessOf(s1);
+    s0.replicateTo(s0.peer(3), "e");
     s0.expectApplied(
         List.of(),
         "s0 waits, because s1 has confirmed nothing in term 3 (chapter 4, leaders, rules 1 and 4).");

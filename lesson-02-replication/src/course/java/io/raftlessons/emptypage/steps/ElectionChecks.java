@@ -51,6 +51,7 @@ public final class ElectionChecks implements ChapterChecks {
             this::countsEachVoterOnce,
             this::countsOnlyVotesOfThisTerm,
             this::higherTermEndsACandidacy,
+            this::refusalOfAHigherTermEndsACandidacy,
             this::higherTermDeposesALeader),
         step(
             4,
@@ -200,12 +201,25 @@ public final class ElectionChecks implements ChapterChecks {
     s0.expectLeader(false, "s0 counts anew in term 2, in which s1 has not voted (rule 6).");
     s0.receive(3, new RequestVoteReply(1, true));
     s0.expectLeader(false, "s0 ignores the reply of term 1, because it is in term 2 (rule 2).");
+    s0.timeOut();
+    s0.receive(3, new RequestVoteReply(2, true));
+    s0.receive(4, new RequestVoteReply(3, true));
+    s0.expectLeader(
+        false, "s0 has two votes in term 3. It keeps no trace of the old one (rule 2).");
   }
 
   private void higherTermEndsACandidacy(Scene scene) {
     ScriptedServer s0 = ScriptedServer.start(scene, 3);
     s0.timeOut();
     s0.receive(2, new RequestVote(2, 0, 0));
+    s0.receive(1, new RequestVoteReply(1, true));
+    s0.expectLeader(false, "s0 is a follower in term 2, and ignores the old vote (rules 1 and 2).");
+  }
+
+  private void refusalOfAHigherTermEndsACandidacy(Scene scene) {
+    ScriptedServer s0 = ScriptedServer.start(scene, 3);
+    s0.timeOut();
+    s0.receive(2, new RequestVoteReply(2, false));
     s0.receive(1, new RequestVoteReply(1, true));
     s0.expectLeader(false, "s0 is a follower in term 2, and ignores the old vote (rules 1 and 2).");
   }

@@ -1,18 +1,17 @@
 package io.raftlessons.emptypage.steps;
 
+import static io.raftlessons.emptypage.steps.ScriptedServer.HEARTBEAT_TICKS;
+
 import io.raftlessons.course.Chapter;
 import io.raftlessons.emptypage.RaftServer.AppendEntries;
-import io.raftlessons.emptypage.RaftServer.AppendEntriesReply;
 import io.raftlessons.emptypage.RaftServer.Entry;
+import io.raftlessons.emptypage.RaftServer.RequestVote;
 import io.raftlessons.emptypage.RaftServer.RequestVoteReply;
 import io.raftlessons.emptypage.check.Goal;
 import java.util.List;
 
 /** The checks of chapter 4. Server s0 is your class, and each script plays the other servers. */
 public final class LogChecks implements ChapterChecks {
-  /** Ticks within which each leader that passes chapter 2 sends a heartbeat. */
-  private static final int HEARTBEAT_TICKS = 11;
-
   private static final Entry A1 = new Entry(1, "a");
   private static final Entry B1 = new Entry(1, "b");
   private static final Entry C1 = new Entry(1, "c");
@@ -52,6 +51,7 @@ public final class LogChecks implements ChapterChecks {
             this::repeatsLostEntries,
             this::successConfirmsOnlyItsOwnRequest,
             this::staysAtTheStartOfItsLog,
+            this::doesNotRetryAfterARefusalOfAHigherTerm,
             this::forgetsTheRepliesOfAnEarlierTerm));
   }
 
@@ -212,25 +212,36 @@ public final class LogChecks implements ChapterChecks {
 
   private void successConfirmsOnlyItsOwnRequest(Scene scene) {
     ScriptedServer s0 = ScriptedServer.start(scene, 3);
+    ScriptedServer s1 = s0.peer(1);
     s0.winElection();
+    s0.exchangeWith(s1);
     s0.propose("a");
+    s1.receiveRequestOf(s0);
     s0.propose("b");
     s0.tick(10);
     // A pipelining leader sends an entry only once, and relies on a refusal.
     boolean repeats = indexSent(s0, 1, B1) > 0;
-    s0.receive(1, new AppendEntriesReply(1, true, 0, 1, 0, 0));
-    s0.receive(1, new AppendEntriesReply(1, true, 0, 1, 0, 0));
+    s0.receiveFrom(s1);
+    s0.receiveLateSuccessOf(s1);
     s0.tick(10);
     s0.expect(
         !repeats || indexSent(s0, 1, B1) > 0,
-        "s0 keeps sending b to s1, which has confirmed only entry 1 (leaders, rule 4).");
+        "s0 keeps sending b to s1, which has not confirmed that entry (leaders, rule 4).");
   }
 
   /** A follower also refuses a request of an old term, and its reply carries the new term. */
   private void staysAtTheStartOfItsLog(Scene scene) {
     ScriptedServer s0 = ScriptedServer.start(scene, 3);
+    ScriptedServer s1 = s0.peer(1);
     s0.winElection();
-    s0.receive(1, new AppendEntriesReply(1, false, 0, 0, 0, 0));
+    s0.awaitRequestTo(s1);
+    List<AppendEntries> ofTerm1 = s0.sentTo(1, AppendEntries.class);
+    s0.receive(2, heartbeat(2));
+    s0.winElection();
+    s1.receiveRequestOf(s0);
+    s0.receiveFrom(s1);
+    ofTerm1.stream().findFirst().ifPresent(late -> s1.receive(0, late));
+    s0.receiveFrom(s1);
     s0.tick(HEARTBEAT_TICKS);
     List<AppendEntries> requests = s0.sentTo(1, AppendEntries.class);
     s0.expect(
@@ -238,22 +249,40 @@ public final class LogChecks implements ChapterChecks {
         "s0 keeps sending to s1, and does not lower nextIndex below 1 (leaders, rule 4).");
   }
 
+  private void doesNotRetryAfterARefusalOfAHigherTerm(Scene scene) {
+    ScriptedServer s0 = ScriptedServer.start(scene, 3);
+    ScriptedServer s1 = s0.peer(1);
+    s0.receive(2, new AppendEntries(1, 0, 0, List.of(A1), 0));
+    s0.winElection();
+    s0.awaitRequestTo(s1);
+    s1.receive(2, new RequestVote(3, 1, 1));
+    s1.receiveFrom(s0);
+    s0.receiveFrom(s1);
+    s0.expect(
+        s0.sent(AppendEntries.class).stream().noneMatch(request -> request.term() == 3),
+        "s0 steps down at the refusal of term 3, and does not retry (chapter 2, rule 1).");
+  }
+
   private void forgetsTheRepliesOfAnEarlierTerm(Scene scene) {
     ScriptedServer s0 = ScriptedServer.start(scene, 5);
     ScriptedServer s1 = s0.peer(1);
-    AppendEntriesReply success = new AppendEntriesReply(1, true, 0, 3, 0, 0);
     s0.winElection();
     scene.move("s0 is given three commands.", () -> List.of("a", "b", "c").forEach(s0::propose));
-    s0.receive(1, success);
+    s0.replicateTo(s1, "c");
     s0.receive(2, new AppendEntries(2, 0, 0, List.of(D2), 0));
     s0.winElection();
-    s0.receive(1, success);
+    s0.receiveLateSuccessOf(s1);
+    s1.receive(2, heartbeat(2));
     s0.propose("e");
-    s0.exchangeWith(s1, s0.peer(2));
+    s0.exchangeWith(s1, s0.peer(3));
     scene.expect(
         s1.confirmedIndex() >= 2,
         "s0 begins term 3 with matchIndex 0, and ignores old replies (leaders, rules 1 and 4).",
         s0.lastExchangeWith(s1));
+  }
+
+  private static AppendEntries heartbeat(int term) {
+    return new AppendEntries(term, 0, 0, List.of(), 0);
   }
 
   /** Returns whether a request of the leader shows that its log is not empty. */

@@ -8,6 +8,8 @@ import io.raftlessons.emptypage.WholeLogRaft;
 import io.raftlessons.emptypage.check.Implementation;
 import io.raftlessons.emptypage.lesson2.TunedRaft;
 import java.io.IOException;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,6 +34,24 @@ class Figure2StepsTest extends StepsContract {
   @Test
   void designThatActsOnlyAtATickLacksNoStep() {
     assertThat(nextStep(Implementation.of(InboxRaft::new))).isEmpty();
+  }
+
+  @Test
+  void leaderThatHeedsOnlyTheReplyToItsLastRequestLacksNoStep() throws IOException {
+    String edits =
+        """
+        heedsOnlyLastRequest
+        - private int ticksLeft;
+        + private int ticksLeft; private final int[] sentUpTo = new int[9];
+        - int prev = nextIndex[peer] - 1;
+        + int prev = nextIndex[peer] - 1; sentUpTo[peer] = log.size();
+        - if (reply.success()) {
+        + if (reply.prevLogIndex() + reply.count() != sentUpTo[from]) { return; }
+        + if (reply.success()) {
+        """;
+    Variant design = Variant.parse(RaftLesson.FIGURE_2, edits, Map.of());
+
+    assertThat(nextStep(design.load(Variant.compile(List.of(design))))).isEmpty();
   }
 
   /** Its follower understands only requests that begin at the first entry. */

@@ -2,6 +2,8 @@ package io.raftlessons.emptypage.steps;
 
 import io.raftlessons.emptypage.RaftServer.Entry;
 import io.raftlessons.emptypage.RaftServer.Message;
+import io.raftlessons.emptypage.RaftServer.RequestVote;
+import io.raftlessons.emptypage.RaftServer.RequestVoteReply;
 import io.raftlessons.emptypage.RaftServer.Saved;
 import io.raftlessons.emptypage.check.CallGuard;
 import io.raftlessons.emptypage.check.Messages;
@@ -40,6 +42,7 @@ public final class RecordedOutside implements ReadOutside {
   // All that has happened since the start
   private final List<String> applied = new ArrayList<>();
   private final List<String> appliedEntries = new ArrayList<>();
+  private final List<Letter> voteRequests = new ArrayList<>();
   private final List<Snapshot> restored = new ArrayList<>();
   private final List<Integer> readable = new ArrayList<>();
   private Saved saved;
@@ -166,6 +169,14 @@ public final class RecordedOutside implements ReadOutside {
     return highestTerm;
   }
 
+  /** Returns whether the server has sent a request to which a voter can give this reply. */
+  boolean hasAskedFor(int voter, RequestVoteReply reply) {
+    return voteRequests.stream()
+        .filter(letter -> letter.to() == voter)
+        .map(letter -> Messages.term(letter.message()))
+        .anyMatch(term -> reply.granted() ? term == reply.term() : term <= reply.term());
+  }
+
   List<Object> takeMessagesTo(int to) {
     List<Object> taken =
         undelivered.stream().filter(letter -> letter.to() == to).map(Letter::message).toList();
@@ -201,6 +212,9 @@ public final class RecordedOutside implements ReadOutside {
     highestTerm = Math.max(highestTerm, Messages.term(message));
     letters.add(letter);
     undelivered.add(letter);
+    if (message instanceof RequestVote) {
+      voteRequests.add(letter);
+    }
     effects.add(Words.server(me) + " sends to " + Words.server(to) + ": " + Words.message(message));
   }
 }

@@ -3,7 +3,9 @@ package io.raftlessons.emptypage.steps;
 import static io.raftlessons.emptypage.RaftServer.NOBODY;
 
 import io.raftlessons.emptypage.RaftServer;
+import io.raftlessons.emptypage.RaftServer.AppendEntries;
 import io.raftlessons.emptypage.RaftServer.AppendEntriesReply;
+import io.raftlessons.emptypage.RaftServer.Entry;
 import io.raftlessons.emptypage.RaftServer.Message;
 import io.raftlessons.emptypage.RaftServer.RequestVote;
 import io.raftlessons.emptypage.RaftServer.RequestVoteReply;
@@ -36,10 +38,17 @@ import org.jspecify.annotations.Nullable;
  * An object of the student's Raft in a {@link Scene}. The script makes a move, such as {@link
  * #receive}, and then says what it {@linkplain #expect expects}. Queries such as {@link #sent} see
  * only the reaction to the last move.
+ *
+ * <p>A server gets only answers to messages that it has sent, because a right design may ignore any
+ * other reply. A script can answer a RequestVote itself. Only a {@link #peer} answers
+ * AppendEntries, because the reply depends on how the design batches its entries.
  */
 public final class ScriptedServer {
   /** Ticks within which every election timeout ends. The interface allows up to 60. */
   public static final int LONGEST_TIMEOUT = 100;
+
+  /** Ticks within which each leader that passes chapter 2 sends a heartbeat. */
+  public static final int HEARTBEAT_TICKS = 11;
 
   /** Ticks in which even a leader that sends one entry with each heartbeat repairs a short log. */
   private static final int EXCHANGE_TICKS = 150;
@@ -118,8 +127,14 @@ public final class ScriptedServer {
     awaitReaction();
   }
 
-  /** Delivers a {@link Message}, an {@link InstallSnapshot} or a {@link Probe}. */
+  /**
+   * Delivers a {@link Message}, an {@link InstallSnapshot} or a {@link Probe}. Ends the script at a
+   * vote or a refusal for which this server has not asked.
+   *
+   * @throws IllegalArgumentException for an {@link AppendEntriesReply}, which must come from a peer
+   */
   public void receive(int from, Object message) {
+    requireRequestFor(from, message);
     call(arrival(from, message), server -> deliver(server, from, message));
   }
 
@@ -127,8 +142,23 @@ public final class ScriptedServer {
   public void keepReceiving(int from, IntFunction<?> messageOfRound, String inWords) {
     begin(this + " receives from " + Words.server(from) + " every 5 ticks: " + inWords);
     for (int round = 1; round <= LONGEST_TIMEOUT / 5 && !startsElection(); round++) {
-      run(from, messageOfRound.apply(round));
+      Object message = messageOfRound.apply(round);
+      requireRequestFor(from, message);
+      run(from, message);
       pass(5, this::startsElection);
+    }
+  }
+
+  private void requireRequestFor(int from, Object message) {
+    if (message instanceof AppendEntriesReply) {
+      throw new IllegalArgumentException("let a peer answer, in place of " + inWords(message));
+    }
+    if (message instanceof RequestVoteReply reply) {
+      String voter = Words.server(from);
+      scene.require(
+          outside.hasAskedFor(from, reply),
+          this + " asks " + voter + " for its vote, so that it can get " + inWords(reply) + ".",
+          this + " has sent " + voter + " no RequestVote with that answer.");
     }
   }
 
@@ -199,9 +229,66 @@ public final class ScriptedServer {
     List<String> names = group.stream().map(ScriptedServer::toString).toList();
     scene.move(String.join(" and ", names) + " exchange messages for a while.");
     for (int tick = 0; tick < EXCHANGE_TICKS; tick++) {
-      for (ScriptedServer receiver : group) {
-        group.forEach(receiver::receiveInExchange);
-        receiver.tickOnce();
+      exchangeOnce(group);
+    }
+  }
+
+  /** Works like {@link #exchangeWith}, but ends when the follower has confirmed a command. */
+  public void replicateTo(ScriptedServer follower, String command) {
+    scene.move(this + " and " + follower + " exchange messages until both have " + command + ".");
+    for (int tick = 0; tick < EXCHANGE_TICKS && isLeader; tick++) {
+      exchangeOnce(List.of(follower, this));
+      int index = indexSent(follower.me, command);
+      if (index > 0 && follower.confirmedIndex() >= index) {
+        break;
+      }
+    }
+    awaitReaction();
+  }
+
+  private static void exchangeOnce(List<ScriptedServer> group) {
+    for (ScriptedServer receiver : group) {
+      group.forEach(receiver::receiveInExchange);
+      receiver.tickOnce();
+    }
+  }
+
+  /** Returns the index with which this leader has sent a command to a follower, or else 0. */
+  private int indexSent(int follower, String command) {
+    for (AppendEntries request : sentTo(follower, AppendEntries.class)) {
+      int position = request.entries().indexOf(new Entry(term(), command));
+      if (position >= 0) {
+        return request.prevLogIndex() + position + 1;
+      }
+    }
+    return 0;
+  }
+
+  /** Continues the last move with ticks, until this leader has sent AppendEntries to a follower. */
+  public void awaitRequestTo(ScriptedServer follower) {
+    int ticks = pass(HEARTBEAT_TICKS, () -> !sentTo(follower.me, AppendEntries.class).isEmpty());
+    if (ticks > 0) {
+      scene.moves().extend("Then " + this + " ticks until its next heartbeat.");
+    }
+  }
+
+  /** Delivers the next request of a leader. The reply stays in the network. */
+  public void receiveRequestOf(ScriptedServer leader) {
+    leader.awaitRequestTo(this);
+    receiveFrom(leader);
+  }
+
+  /**
+   * Delivers a copy of the first reply by which a follower has confirmed its {@link
+   * #confirmedIndex}. Does nothing if the follower has confirmed nothing since its last move.
+   */
+  public void receiveLateSuccessOf(ScriptedServer follower) {
+    for (AppendEntriesReply reply : follower.sentTo(me, AppendEntriesReply.class)) {
+      if (reply.success() && reply.prevLogIndex() + reply.count() == follower.confirmedIndex()) {
+        call(
+            arrival(follower.me, reply) + " (a late copy)",
+            server -> deliver(server, follower.me, reply));
+        return;
       }
     }
   }

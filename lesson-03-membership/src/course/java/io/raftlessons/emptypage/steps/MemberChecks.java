@@ -4,7 +4,6 @@ import static io.raftlessons.emptypage.steps.ScriptedServer.LONGEST_TIMEOUT;
 
 import io.raftlessons.course.Chapter;
 import io.raftlessons.emptypage.RaftServer.AppendEntries;
-import io.raftlessons.emptypage.RaftServer.AppendEntriesReply;
 import io.raftlessons.emptypage.RaftServer.Entry;
 import io.raftlessons.emptypage.RaftServer.RequestVote;
 import io.raftlessons.emptypage.RaftServer.RequestVoteReply;
@@ -50,6 +49,7 @@ public final class MemberChecks implements ChapterChecks {
             "the leader changes one voter",
             this::addsAVoter,
             this::removesAVoter,
+            this::lateReplyOfARemovedServerCommitsNothing,
             this::ignoresACallThatChangesNothing,
             this::waitsForTheLastChange,
             this::waitsForAnEntryOfItsTerm,
@@ -143,7 +143,7 @@ public final class MemberChecks implements ChapterChecks {
     s0.receive(1, firstEntries(voters(0, 1, 2)));
     s0.winElection();
     s0.propose("a");
-    s0.receive(3, new AppendEntriesReply(2, true, 1, 1, 0, 0));
+    s0.exchangeWith(s0.peer(3));
     s0.expectApplied(List.of(), "s0 commits nothing, because s3 is not a voter (rule 6).");
   }
 
@@ -180,6 +180,19 @@ public final class MemberChecks implements ChapterChecks {
         voters(0, 1),
         true,
         "The first change is committed, so s0 makes the second one (rules 7 and 8).");
+  }
+
+  private void lateReplyOfARemovedServerCommitsNothing(Scene scene) {
+    ScriptedServer s0 = ScriptedServer.start(scene, 4);
+    ScriptedServer s1 = s0.peer(1);
+    ScriptedServer s3 = s0.peer(3);
+    leadAndCommit(scene, s0, s1, s3);
+    s0.propose("b");
+    s3.receiveRequestOf(s0);
+    s0.removeServer(3);
+    s0.receiveFrom(s3);
+    s0.receiveLateSuccessOf(s1);
+    s0.expectApplied("b", false, "s0 does not commit b, because s3 is not a voter (rule 6).");
   }
 
   private void ignoresACallThatChangesNothing(Scene scene) {
@@ -242,7 +255,7 @@ public final class MemberChecks implements ChapterChecks {
     ScriptedServer s2 = s0.peer(2);
     leadAndCommit(scene, s0, s1, s2);
     s0.removeServer(0);
-    s0.receive(1, new AppendEntriesReply(1, true, 0, 1, 0, 0));
+    s0.receiveLateSuccessOf(s1);
     s0.expectLeader(true, "s0 still leads, because its removal is not committed (rule 10).");
     s0.exchangeWith(s1, s2);
     s0.expectLeader(false, "s0 commits its removal with s1 and s2, and steps down (rule 10).");
@@ -304,8 +317,12 @@ public final class MemberChecks implements ChapterChecks {
 
   private void learnsAHigherTermFromARefusal(Scene scene) {
     ScriptedServer s0 = ScriptedServer.start(scene, 3);
+    ScriptedServer s1 = s0.peer(1);
     s0.winElection();
-    s0.receive(1, new AppendEntriesReply(2, false, 0, 0, 0, 0));
+    s0.awaitRequestTo(s1);
+    s1.receive(2, heartbeat(2));
+    s1.receiveFrom(s0);
+    s0.receiveFrom(s1);
     s0.expectLeader(false, "s0 steps down. It ignores only the term of a RequestVote (rule 14).");
   }
 

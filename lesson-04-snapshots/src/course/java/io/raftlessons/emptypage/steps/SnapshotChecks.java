@@ -10,6 +10,7 @@ import io.raftlessons.emptypage.RaftServer.RequestVote;
 import io.raftlessons.emptypage.RaftServer.RequestVoteReply;
 import io.raftlessons.emptypage.RaftServer.Saved;
 import io.raftlessons.emptypage.check.Goal;
+import io.raftlessons.emptypage.check.Words;
 import io.raftlessons.emptypage.members.Voters;
 import io.raftlessons.emptypage.snapshots.SnapshotServer;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.InstallSnapshot;
@@ -49,7 +50,8 @@ public final class SnapshotChecks implements ChapterChecks {
             this::followsAfterItsSnapshot,
             this::findsAConfigurationAfterItsSnapshot,
             this::startsWithItsSnapshotCommitted,
-            this::leadsAfterItsSnapshot),
+            this::leadsAfterItsSnapshot,
+            this::waitsWhileAMajorityHasConfirmedNothing),
         step(
             2,
             "a server compacts its log",
@@ -71,6 +73,8 @@ public final class SnapshotChecks implements ChapterChecks {
             this::onlyConfirmsALateSnapshot,
             this::keepsTheEntriesAfterAMatch,
             this::deletesItsLogAtAConflict,
+            this::deletesALogThatEndsBeforeTheSnapshot,
+            this::deletesALogThatEndsWithTheSnapshot,
             this::bringsAnEmptyFollowerUpToDate));
   }
 
@@ -151,6 +155,20 @@ public final class SnapshotChecks implements ChapterChecks {
     s0.expectOnDisk(
         !s0.outside().saved().log().contains(new Entry(3, Voters.command(voters(0, 1, 4)))),
         "s0 waits for the first change, whose index lies after commitIndex (the log, rule 1).");
+  }
+
+  /** The index that a majority has confirmed is 0, and the log has no term for that index. */
+  private void waitsWhileAMajorityHasConfirmedNothing(Scene scene) {
+    Saved saved = new Saved(2, NOBODY, List.of());
+    Snapshot ofFive = new Snapshot(4, 2, voters(0, 1, 2, 3, 4), "state 4");
+    ScriptedServer s0 = ScriptedServer.start(scene, 0, 5, saved, ofFive);
+    ScriptedServer s1 = ScriptedServer.start(scene, 1, 5, saved, ofFive);
+    s0.winElection();
+    s0.propose("c");
+    s0.replicateTo(s1, "c");
+    s0.expectApplied(
+        List.of(),
+        "s0 waits for a third copy, and looks up no term before index 4 (the log, rule 1).");
   }
 
   // Step 2
@@ -328,6 +346,33 @@ public final class SnapshotChecks implements ChapterChecks {
         "s0 has deleted its configuration, so it asks s3 again (the log, rule 2).");
   }
 
+  private void deletesALogThatEndsBeforeTheSnapshot(Scene scene) {
+    ScriptedServer s0 = startWithEntries(scene, A2);
+    Snapshot later = new Snapshot(6, 2, voters(0, 1, 3), "state 6");
+    s0.receive(1, new InstallSnapshot(2, later));
+    expectDisk(
+        scene,
+        s0,
+        later,
+        List.of(),
+        "The log of s0 ends before 6:2, so s0 deletes its log (followers, rule 3).");
+  }
+
+  private void deletesALogThatEndsWithTheSnapshot(Scene scene) {
+    ScriptedServer s0 = startWithEntries(scene, A2, B2);
+    Snapshot ofWholeLog = new Snapshot(6, 2, voters(0, 1, 3), "state 6");
+    s0.receive(1, new InstallSnapshot(2, ofWholeLog));
+    // A follower may also take the snapshot as proof of a commit, and apply its own entries.
+    if (s0.outside().snapshot().equals(ofWholeLog)) {
+      expectDisk(
+          scene,
+          s0,
+          ofWholeLog,
+          List.of(),
+          "The log of s0 ends with 6:2, so s0 keeps no entry (followers, rule 3).");
+    }
+  }
+
   private void bringsAnEmptyFollowerUpToDate(Scene scene) {
     ScriptedServer s0 = startWithSnapshot(scene, 0);
     ScriptedServer s3 = s0.peer(3);
@@ -358,8 +403,24 @@ public final class SnapshotChecks implements ChapterChecks {
         && savesAPlaceholder(scene)) {
       saved = saved.subList(1, saved.size());
     }
+    Snapshot onDisk = server.outside().snapshot();
     server.expectOnDisk(
-        server.outside().snapshot().equals(snapshot) && saved.equals(log), expected);
+        Words.snapshot(onDisk).equals(Words.snapshot(snapshot))
+            && Words.entries(0, saved).equals(Words.entries(0, log)),
+        expected);
+    // The words for a disk omit the state and the commands, so they would show no difference.
+    server.expect(
+        onDisk.equals(snapshot),
+        expected,
+        "The saved state is \"" + onDisk.state() + "\", and not \"" + snapshot.state() + "\".");
+    server.expect(
+        saved.equals(log),
+        expected,
+        "The saved commands are " + commands(saved) + ", and not " + commands(log) + ".");
+  }
+
+  private static List<String> commands(List<Entry> log) {
+    return log.stream().map(Entry::command).toList();
   }
 
   /**
