@@ -66,17 +66,35 @@ public final class OwnClassReport {
     } else if (passed) {
       out.accept("You have no " + own.testFile().getFileName() + " beside your file yet.");
     }
-    if (Files.exists(log) && Files.size(log) > 0) {
-      out.accept("The printed output is in " + log);
-    }
+    nameLog(out);
     if (passed) {
       out.accept("All tests pass.");
       out.accept(StepList.success(own.chapter()));
     } else if (!hasAllSteps) {
+      StepResult.open(steps)
+          .flatMap(open -> StepList.offerNext(open.step(), own.steps()))
+          .ifPresent(out);
       out.accept("For a hint about this step: ./lab hint");
       otherHints.ifPresent(out);
     }
     return passed;
+  }
+
+  /** Runs our tests of one step, whatever the other steps say. Returns whether they pass. */
+  public boolean checkAlone(ChapterStep step, Consumer<String> out) throws IOException {
+    out.accept("Your file: " + own.file());
+    Files.deleteIfExists(log);
+    beginWithShownTest(List.of(step));
+    StepResult result = checkStep(step);
+    StepList.alone(result, own.steps()).forEach(out);
+    nameLog(out);
+    return result.state() == State.PASSED;
+  }
+
+  private void nameLog(Consumer<String> out) throws IOException {
+    if (Files.exists(log) && Files.size(log) > 0) {
+      out.accept("The printed output is in " + log);
+    }
   }
 
   /** Throws the report unless all steps and the student's own tests pass. */

@@ -42,6 +42,43 @@ public final class StepList {
     return lines;
   }
 
+  /**
+   * Returns the report on a step that was checked without the other steps.
+   *
+   * @param steps all steps of the student's class, in reading order
+   */
+  public static List<String> alone(StepResult result, List<ChapterStep> steps) {
+    String label = result.step().label();
+    List<String> lines = new ArrayList<>(List.of(result.step().toString()));
+    withPrints(result, List.of(result)).forEach(detail -> lines.add("  " + detail));
+    lines.add("");
+    String verdict =
+        switch (result.state()) {
+          case PASSED -> "passes";
+          case OPTIONAL -> "is optional, and you have not begun it";
+          default -> "does not pass";
+        };
+    lines.add("Step " + label + " " + verdict + ". This check changes no points.");
+    offerNext(result.step(), steps).ifPresent(lines::add);
+    if (result.state() != State.PASSED) {
+      lines.add("For a hint about this step: ./lab hint raft " + label);
+    }
+    return lines;
+  }
+
+  /**
+   * Returns the command that checks the step after this one; empty after the last step. A browser
+   * has no such command.
+   *
+   * @param steps all steps of the student's class, in reading order
+   */
+  public static Optional<String> offerNext(ChapterStep step, List<ChapterStep> steps) {
+    return steps.stream()
+        .skip(steps.indexOf(step) + 1L)
+        .findFirst()
+        .map(next -> "To check only the step after this one: ./lab raft " + next.label());
+  }
+
   /** Returns a note for each step whose check fails although its stage passes. */
   public static List<String> notes(List<StepResult> results) {
     List<String> lines = new ArrayList<>();

@@ -77,6 +77,36 @@ class StepReportTest {
   }
 
   @Test
+  void namedStepIsCheckedWhileAnEarlierStepIsOpen() throws IOException {
+    String blocked = edit(after("step-5.3"), "copies > servers / 2", "copies > servers");
+    write(blocked);
+    assertThat(lab("2")).containsSubsequence("next    step 2", "later   step 3", "./lab raft 5.3");
+    String story = Files.readString(root.resolve("raft.script"));
+
+    assertThat(lab("5.3")).contains("Step 5.3 passes", "./lab raft 6.1").doesNotContain("Stage");
+    assertThat(passed).isTrue();
+
+    write(edit(blocked, "free && upToDate", "free"));
+    assertThat(lab("5.3"))
+        .containsSubsequence(
+            "Expected: s0 refuses a longer log", "Step 5.3 does not pass", "./lab hint raft 5.3");
+    assertThat(passed).isFalse();
+    assertThat(root.resolve("raft.script")).hasContent(story);
+  }
+
+  @Test
+  void namedStepOfAnUngradedClassIsCheckedWhileItsFirstStepIsOpen() {
+    assertThat(lab("7.2"))
+        .containsSubsequence("Chapter 7, step 2", "Write MyStorage.java first", "./lab raft 7.3");
+  }
+
+  @Test
+  void checkOfAnUnknownStepIsRefused() {
+    assertThatThrownBy(() -> command.run(List.of("5.7"), System.out))
+        .hasMessageContaining("there is no step '5.7'");
+  }
+
+  @Test
   void onlyThePrintsOfTheFailedScriptAreShown() throws IOException {
     String prints =
         "System.out.println(\"got \" + message); java.util.logging.Logger.getGlobal().info(\"log\");";

@@ -1,5 +1,6 @@
 package io.raftlessons.emptypage.lab;
 
+import io.raftlessons.course.steps.ChapterStep;
 import io.raftlessons.course.steps.StepResult;
 import io.raftlessons.course.steps.StepResult.State;
 import io.raftlessons.course.testrun.ShownCheck;
@@ -40,13 +41,25 @@ final class DebuggerStart {
     shown.save(solution.find(implementation -> failureOf(grading, implementation)).orElse(""));
   }
 
+  /** Saves which script has failed in the check of a single step, if any has. */
+  void remember(StepResult result, LoadedSolution solution)
+      throws IOException, InterruptedException {
+    if (result.state() == State.NEXT) {
+      shown.save(solution.find(loaded -> failureOf(result.step(), loaded)).orElse(""));
+    }
+  }
+
   private static Optional<String> failureOf(Grading grading, Implementation implementation) {
     Optional<StepResult> next = StepResult.first(State.NEXT, grading.steps().results());
     if (next.isEmpty()) {
       return grading.told().flatMap(verdict -> failureOf(verdict, implementation));
     }
-    return scripts(grading.verdicts().stream().map(Verdict::goal).toList()).entrySet().stream()
-        .filter(script -> script.getValue().step().equals(next.get().step()))
+    return failureOf(next.get().step(), implementation);
+  }
+
+  private static Optional<String> failureOf(ChapterStep step, Implementation implementation) {
+    return scripts(List.of(OurSteps.goalOf(step))).entrySet().stream()
+        .filter(script -> script.getValue().step().equals(step))
         .filter(script -> script.getValue().run(implementation).state() == State.NEXT)
         .map(Map.Entry::getKey)
         .findFirst();
@@ -86,10 +99,26 @@ final class DebuggerStart {
     return Optional.ofNullable(scripts(goals).get(shown.name()));
   }
 
+  /** Plays the saved failure if it is a script of this step. */
+  void play(StepCheck check, Implementation implementation, PrintStream out) throws IOException {
+    Optional<StepCheck> script =
+        shownScript(List.of(OurSteps.goalOf(check.step())))
+            .filter(each -> each.step().equals(check.step()));
+    if (script.isPresent()) {
+      out.println(heading());
+      script.get().run(implementation);
+      out.println("All checks of this step follow. Remove your breakpoints to see the report.");
+    }
+  }
+
+  private String heading() throws IOException {
+    return "First comes the failure of your last report: " + shown.name() + ".";
+  }
+
   /** Plays the saved failure. If these stages have none, plays their steps up to the open one. */
   void play(List<Goal> goals, Implementation implementation, PrintStream out) throws IOException {
     String name = shown.name();
-    String heading = "First comes the failure of your last report: " + name + ".";
+    String heading = heading();
     Optional<StepCheck> script = shownScript(goals);
     Optional<Goal> ofStory = lastStory.goal().filter(goals::contains);
     if (script.isPresent()) {

@@ -74,6 +74,19 @@ final class LoadedSolution implements Grading.Solution {
         kept, () -> StepCheck.runAll(implementation, verdict, kept::take), place -> List.of());
   }
 
+  /** Checks one step without its stage. */
+  StepResult checkStep(StepCheck check) throws InterruptedException {
+    PrintedLines kept = new PrintedLines();
+    return withHiddenPrints(
+        kept,
+        () -> check.run(implementation, kept::take),
+        place ->
+            new StepResult(
+                check.step(),
+                StepResult.State.NEXT,
+                List.of("Your code blocks" + place + ". Do not sleep, wait or read input.")));
+  }
+
   Implementation implementation() {
     return implementation;
   }

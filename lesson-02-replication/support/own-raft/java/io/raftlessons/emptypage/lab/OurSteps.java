@@ -25,6 +25,20 @@ public final class OurSteps {
     return ChapterChecks.of(goal).stream().map(StepCheck::step).toList();
   }
 
+  /** Returns the steps that a student writes in the classes of a lesson, in reading order. */
+  static List<ChapterStep> of(RaftLesson part) {
+    return part.goals().stream()
+        .filter(goal -> RaftLesson.of(goal) == part)
+        .flatMap(goal -> of(goal).stream())
+        .toList();
+  }
+
+  /** Returns the check of a step that a stage judges. */
+  static StepCheck checkOf(ChapterStep step) {
+    Goal goal = goalOf(step);
+    return ChapterChecks.of(goal).get(of(goal).indexOf(step));
+  }
+
   /** Returns the steps of all chapters whose checks are on the class path, in reading order. */
   static List<ChapterStep> all() {
     return Stream.concat(

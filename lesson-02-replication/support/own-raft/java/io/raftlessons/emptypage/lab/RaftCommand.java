@@ -7,15 +7,20 @@ import io.raftlessons.course.Chapter;
 import io.raftlessons.course.UsageException;
 import io.raftlessons.course.exercise.CompilerErrors;
 import io.raftlessons.course.exercise.Hints;
+import io.raftlessons.course.exercise.OwnClass;
 import io.raftlessons.course.grading.GraderWarnings;
 import io.raftlessons.course.grading.StageResults;
 import io.raftlessons.course.grading.SubmittedParts;
 import io.raftlessons.course.lab.LessonCommand;
+import io.raftlessons.course.lab.OwnClassReport;
 import io.raftlessons.course.lab.TestSequence;
 import io.raftlessons.course.lab.launcher.LastReport;
 import io.raftlessons.course.play.PlayCommand;
 import io.raftlessons.course.play.PlayServer;
+import io.raftlessons.course.steps.ChapterStep;
 import io.raftlessons.course.steps.StepHistory;
+import io.raftlessons.course.steps.StepList;
+import io.raftlessons.course.steps.StepResult;
 import io.raftlessons.course.testrun.TestTimeLimit;
 import io.raftlessons.emptypage.check.Goal;
 import io.raftlessons.emptypage.check.HarmSearch;
@@ -48,10 +53,13 @@ public final class RaftCommand implements LessonCommand {
   private static final String USAGE =
       """
       Usage: ./lab raft [STAGE] [--deep [SECONDS]]
+             ./lab raft CHAPTER.STEP
 
         ./lab raft         grades all stages, and shows your next step
         ./lab raft %1$d       grades one stage:
       %3$s
+        ./lab raft 5.3     checks only step 3 of chapter 5, even while an earlier step is open. The
+                           score stays. watch and debug take a step too
         ./lab raft --deep  searches with new seeds until a rule breaks or you press Ctrl-C. The score
                            stays. ./lab raft %1$d --deep 60 searches one stage for about 60 seconds
         ./lab raft start   copies your Raft from lesson %2$d. It never overwrites your work
@@ -148,6 +156,9 @@ public final class RaftCommand implements LessonCommand {
     if (first.equals("harm")) {
       return searchHarm(args.subList(1, args.size()), out);
     }
+    if (args.size() == 1 && first.contains(".")) {
+      return checkStep(OurSteps.labelled(first, "./lab raft"), out);
+    }
     int deep = args.indexOf("--deep");
     if (deep >= 0) {
       List<Goal> goals = goals(args.subList(0, deep));
@@ -162,6 +173,22 @@ public final class RaftCommand implements LessonCommand {
     return stage.isEmpty() && begunParts().size() > 1
         ? gradeEachPart(view, out)
         : grade(goals(stage), view, out);
+  }
+
+  /** Checks one step in the class of its chapter, whatever the earlier steps say. */
+  private boolean checkStep(ChapterStep step, PrintStream out)
+      throws IOException, InterruptedException {
+    Optional<OwnClass> own = OwnClass.of(step.chapter());
+    boolean passed;
+    if (own.isPresent()) {
+      passed = new OwnClassReport(own.get()).checkAlone(step, out::println);
+    } else {
+      RaftLesson part = RaftLesson.of(OurSteps.goalOf(step));
+      SingleStep single = new SingleStep(part, OurSteps.checkOf(step), debuggerStart(part));
+      passed = single.run(compile(part, out), out);
+    }
+    LastReport.record(passed ? "" : "raft " + step.label());
+    return passed;
   }
 
   /** From lesson 3 on, grades the other stages only when the student's present stage passes. */
@@ -426,6 +453,9 @@ public final class RaftCommand implements LessonCommand {
           NextStep.hintedStage(grading).map(goal -> "raft " + goal.number()).orElse("");
       // Without a subject, the command can answer only one of several reports.
       String hint = isOneOfSeveral ? NextStep.HINT + " " + subject : NextStep.HINT;
+      StepResult.first(StepResult.State.NEXT, grading.steps().results())
+          .flatMap(open -> StepList.offerNext(open.step(), OurSteps.of(part)))
+          .ifPresent(out::println);
       NextStep.after(grading).forEach(line -> out.println(line.replace(NextStep.HINT, hint)));
       LastReport.record(subject);
       offerOtherHints(grading, out);

@@ -24,7 +24,7 @@ final class LabCommands {
 
   private static final Pattern RAFT =
       Pattern.compile(
-          "raft(( [1-8])?( --deep( \\d+)?)?| story( [1-8])?| harm( [1-6])?| replay| skip \\d+\\.\\d| carry| diff( [78])?| costs| tuned| why( --help| --step [1-5])?( [\\w:]+)?| start( --reference)?| run( --reference| --fresh| --chaos| --help| --port \\d+)*)?");
+          "raft(( [1-8])?( --deep( \\d+)?)?| \\d+\\.\\d| story( [1-8])?| harm( [1-6])?| replay| skip \\d+\\.\\d| carry| diff( [78])?| costs| tuned| why( --help| --step [1-5])?( [\\w:]+)?| start( --reference)?| run( --reference| --fresh| --chaos| --help| --port \\d+)*)?");
 
   private final Sources sources;
   private final Set<String> exercises = new TreeSet<>();

@@ -42,8 +42,9 @@ final class ChapterAdvice {
       List<File> chapters = chaptersFrom(number, lesson);
       if (!chapters.isEmpty() && isStep) {
         return Optional.of(
-            "If you mean step %s of chapter %s, ./lab hint raft %s gives a hint. %s"
-                .formatted(typed.substring(number.length() + 1), number, typed, command(chapters)));
+            "If you mean step %s of chapter %s, ./lab raft %s checks it, and ./lab hint raft %s gives a hint. %s"
+                .formatted(
+                    typed.substring(number.length() + 1), number, typed, typed, command(chapters)));
       }
       if (!chapters.isEmpty()) {
         return Optional.of(

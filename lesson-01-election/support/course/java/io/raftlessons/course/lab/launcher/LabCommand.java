@@ -263,6 +263,10 @@ record LabCommand(Path lesson, List<String> options, List<String> words) {
           "watch would replace your files whenever you save. Run ./lab skip without watch");
       return atLeast(lessonOfStep(word(next + 1)));
     }
+    if (checksOneStep()) {
+      // The class of a later lesson follows other rules, so a step is checked in its own lesson.
+      return numbered(Math.max(lessonOfStep(word(next)), CHECKER_LESSON));
+    }
     String stage =
         word(List.of("story", "harm", "diff", "costs").contains(word(next)) ? next + 1 : next);
     if (name().equals("hint") && isStep(stage)) {
@@ -277,6 +281,12 @@ record LabCommand(Path lesson, List<String> options, List<String> words) {
       return atLeast(Math.min(Integer.parseInt(stage) - 1, lessons.size()));
     }
     return atLeast(CHECKER_LESSON);
+  }
+
+  /** Returns whether this command is like {@code raft 5.3}, with or without watch or debug. */
+  private boolean checksOneStep() throws IOException {
+    return String.join(" ", words).matches("(watch |debug )?raft \\S+")
+        && isStep(word(words.size() - 1));
   }
 
   /** Returns the number of the lesson that has a step, or that of this lesson for other text. */

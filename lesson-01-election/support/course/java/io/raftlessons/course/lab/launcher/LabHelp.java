@@ -29,7 +29,9 @@ final class LabHelp {
 
       If you are stuck:
 
-        ./lab hint raft 4.2    prints the next hint for chapter 4, step 2, even if that step is not open
+        ./lab raft 4.2         checks only chapter 4, step 2, even while an earlier step is open.
+                               It changes no points, and also works after watch and debug
+        ./lab hint raft 4.2    prints the next hint for that step, even if it is not open
         ./lab skip 4.2         gives you our files as they are after that step, and keeps a copy of yours
         ./lab debug raft       waits for a debugger, and then checks your Raft
         ./lab restore          brings back the starter of each file that you have deleted

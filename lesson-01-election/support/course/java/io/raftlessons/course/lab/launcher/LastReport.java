@@ -28,6 +28,8 @@ public final class LastReport {
 
   private static final String EXERCISE = "\\d\\.\\d+";
 
+  private static final String STEP = "raft \\d+\\.\\d+";
+
   /** The words that can stand beside the subject in a command that checks or begins it. */
   private static final List<String> MODES = List.of("watch", "debug", "start", "story", "--deep");
 
@@ -57,7 +59,8 @@ public final class LastReport {
   static void begin(Path lesson, List<String> words) throws IOException {
     String subject =
         String.join(" ", words.stream().filter(word -> !MODES.contains(word)).toList());
-    if (CommandWords.SUBJECTS.contains(subject) || subject.matches("raft [1-8]|" + EXERCISE)) {
+    if (CommandWords.SUBJECTS.contains(subject)
+        || subject.matches("raft [1-8]|" + STEP + "|" + EXERCISE)) {
       write(lesson, CHECKED, subject);
       write(lesson, HINTED, subject);
     } else if (words.isEmpty()) {
@@ -82,13 +85,17 @@ public final class LastReport {
     return new LabCommand(typed.lesson(), options, words);
   }
 
-  /** Returns "" after a change to a class of the book, whose open step must be found again. */
+  /**
+   * Returns "" after a change to a class of the book, whose open step must be found again. A step
+   * that the student has named stays the subject.
+   */
   private static String subjectOfHint(Path lesson) throws IOException {
     boolean hasChangedBook =
         lastSavedAfterReport(lesson)
             .filter(file -> file.getPath().replace('\\', '/').contains("/raftlessons/emptypage/"))
             .isPresent();
-    return hasChangedBook ? "" : read(lesson, HINTED);
+    String subject = read(lesson, HINTED);
+    return hasChangedBook && !subject.matches(STEP) ? "" : subject;
   }
 
   private static Optional<File> lastSavedAfterReport(Path lesson) throws IOException {

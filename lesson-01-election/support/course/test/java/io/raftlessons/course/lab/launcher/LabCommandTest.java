@@ -64,6 +64,10 @@ class LabCommandTest {
     "hint raft 8, 5",
     "hint raft 2.1, 2",
     "hint raft 9.4, 4",
+    "raft 2.1, 2",
+    "raft 3.2, 2",
+    "watch raft 9.4, 4",
+    "debug raft 13.2, 5",
     "raft skip, 2",
     "raft skip 3.2, 2",
     "raft skip 8.1, 3",
@@ -192,7 +196,9 @@ class LabCommandTest {
     "grade raft, run ./lab raft",
     "stage 2, ./lab raft 2",
     "chapter 6, ./lab raft 3",
-    "raft 4.2, ./lab raft 2",
+    "story 4.2, ./lab raft 2",
+    "raft 4.2 --deep, ./lab raft 4.2 checks it",
+    "step 5.3, ./lab raft 5.3 checks it",
     "12.3, ./lab raft 6",
     "MyIngress, ./lab raft 7",
     "reset, ./lab restore",
@@ -216,7 +222,7 @@ class LabCommandTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"hint 1.3", "hint raft 4.2", "raft 1", "raft 5", "why 2", "skip 9.4"})
+  @CsvSource({"hint 1.3", "hint raft 4.2", "raft 4.2", "raft 1", "raft 5", "why 2", "skip 9.4"})
   void commandWithOneMeaningGetsNoNote(String arguments) throws IOException {
     assertThat(typed(arguments).otherMeaning()).isEmpty();
   }
