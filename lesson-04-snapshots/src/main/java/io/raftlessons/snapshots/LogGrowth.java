@@ -15,8 +15,8 @@ import io.raftlessons.wire.SnapshotMeta;
 record LogGrowth(long snapshotIndex, long snapshotBytes, long logBytes) {
   /**
    * How many times larger than a snapshot the entries after it become. The log reaches back to the
-   * older of two snapshots, so it takes up to four times the state. Snapshots of a state that does
-   * not grow write half as many bytes as the log.
+   * older of two snapshots, so its entries take up to four times the state, plus those that arrive
+   * during a snapshot. Snapshots of a state that does not grow write half as many bytes as the log.
    */
   private static final int EXPANSION_FACTOR = 2;
 
