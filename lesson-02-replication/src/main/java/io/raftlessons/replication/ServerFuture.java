@@ -1,5 +1,6 @@
 package io.raftlessons.replication;
 
+import io.raftlessons.runtime.OwnThreads;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A future that a server completes. The state machine and other code on the server's own loops must
  * not wait for it, because the server would wait for itself forever. So waiting there throws an
- * exception.
+ * exception. So does a wait that would block the last thread for callbacks.
  */
 public class ServerFuture<T extends @Nullable Object> extends CompletableFuture<T> {
   private final Executor callbacks;
@@ -80,6 +81,9 @@ public class ServerFuture<T extends @Nullable Object> extends CompletableFuture<
       throw new IllegalStateException(
           "the state machine, a query, an observer of steps or a callback in direct mode waits for a future of its own server,"
               + " which cannot complete before this code returns. Wait on another thread");
+    }
+    if (!isDone()) {
+      OwnThreads.beforeWait(callbacks);
     }
   }
 }

@@ -42,6 +42,7 @@ public final class CallbackBatch implements Runnable {
         callbacks.get(i).run();
         returned = true;
       } finally {
+        OwnThreads.clearInterrupt();
         if (!returned) {
           run();
         }

@@ -15,7 +15,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs callbacks one after the other, in the order in which they were posted. If one blocks,
  * another thread runs the following ones. So a callback may wait for a future that another callback
- * completes.
+ * completes. The last thread must not wait for a future of a server, because no thread would be
+ * left to complete that future.
  *
  * <p>A thread that waits for a socket looks like one that computes. Such a callback counts as
  * blocked only after a longer time, so a series of shorter ones delays all callbacks behind it.
@@ -23,7 +24,7 @@ import org.slf4j.LoggerFactory;
 final class CallbackThreads implements Executor {
   private static final Logger LOG = LoggerFactory.getLogger(CallbackThreads.class);
 
-  /** The largest number of threads. If all of them are blocked, the remaining callbacks wait. */
+  /** The largest number of workers. If all of them are blocked, the remaining callbacks wait. */
   private static final int MOST_THREADS = 256;
 
   private static final int KEEP_ALIVE_SECONDS = 10;
@@ -57,6 +58,11 @@ final class CallbackThreads implements Executor {
   private @Nullable Worker turn;
 
   /**
+   * The number of workers that have not ended. All but {@link #turn} are in their last callback.
+   */
+  private int workers;
+
+  /**
    * Whether a check is scheduled. One is scheduled whenever a callback waits behind another one.
    */
   private boolean watched;
@@ -77,7 +83,7 @@ final class CallbackThreads implements Executor {
     threads =
         new ThreadPoolExecutor(
             0,
-            MOST_THREADS,
+            Integer.MAX_VALUE, // The method start limits the workers.
             KEEP_ALIVE_SECONDS,
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),
@@ -97,14 +103,18 @@ final class CallbackThreads implements Executor {
         if (turn == null) {
           start();
         }
-        if (!watched && othersWait()) {
-          watched = true;
-          scheduleBlockCheck(turn, 0, 0);
-        }
+        watchIfOthersWait();
         return;
       }
     }
     runSafely(callback);
+  }
+
+  private void watchIfOthersWait() {
+    if (!watched && othersWait()) {
+      watched = true;
+      scheduleBlockCheck(turn, 0, 0);
+    }
   }
 
   private boolean othersWait() {
@@ -116,19 +126,38 @@ final class CallbackThreads implements Executor {
     return batch != null ? batch : waiting.peek();
   }
 
-  /** Lets another worker take the next callback. Changes nothing if no thread is available. */
-  private void start() {
+  /** Lets another worker run the callbacks behind a blocked one, if a thread is available. */
+  private void passTurn(Worker blocked) {
+    Posted batch = blocked.batch();
+    if (start() && batch != null) {
+      waiting.addFirst(batch);
+    }
+  }
+
+  /** Lets another worker take the next callback. Returns false if no thread is available. */
+  private boolean start() {
+    if (workers == MOST_THREADS) {
+      reportFull(null);
+      return false;
+    }
     Worker next = new Worker();
     try {
       threads.execute(next);
-      turn = next;
-      full = false;
     } catch (RejectedExecutionException | OutOfMemoryError noThread) {
-      if (!full) {
-        LOG.error("{}: {} threads are blocked in callbacks", name, threads.getPoolSize(), noThread);
-      }
-      full = true; // the next check tries again
+      reportFull(noThread);
+      return false;
     }
+    turn = next;
+    workers++;
+    full = false;
+    return true;
+  }
+
+  private void reportFull(@Nullable Throwable cause) {
+    if (!full) {
+      LOG.error("{}: {} threads are blocked in callbacks", name, workers, cause);
+    }
+    full = true; // the next check tries again
   }
 
   private void scheduleBlockCheck(@Nullable Worker seen, long progress, int looks) {
@@ -182,11 +211,7 @@ final class CallbackThreads implements Executor {
       if (now == null) {
         start();
       } else if (same && (looks >= PATIENT_LOOKS || now.sleeps())) {
-        Posted batch = now.batch();
-        if (batch != null && !full) {
-          waiting.addFirst(batch); // the callbacks behind the blocked one can run
-        }
-        start();
+        passTurn(now);
       }
       scheduleBlockCheck(turn, turn == null ? 0 : turn.progress(), same ? looks + 1 : 0);
     }
@@ -221,6 +246,7 @@ final class CallbackThreads implements Executor {
     } catch (Throwable e) {
       LOG.error("a callback of {} failed", name, e);
     }
+    OwnThreads.clearInterrupt();
   }
 
   /** Runs callbacks on one thread until none waits or another worker has the turn. */
@@ -233,6 +259,7 @@ final class CallbackThreads implements Executor {
 
     @Override
     public void run() {
+      OwnThreads.adopt(this::beforeWait);
       for (Posted next = next(); next != null; next = next()) {
         runSafely(next.callback());
       }
@@ -250,7 +277,31 @@ final class CallbackThreads implements Executor {
             lock.notifyAll();
           }
         }
+        if (running == null) {
+          workers--;
+        }
         return running;
+      }
+    }
+
+    /** Makes sure that another thread can run the callbacks while this one waits for a future. */
+    private void beforeWait(Executor completer) {
+      synchronized (lock) {
+        if (turn != this) {
+          return;
+        }
+        if (workers == MOST_THREADS) {
+          throw new IllegalStateException(
+              (MOST_THREADS - 1)
+                  + " callbacks are blocked, and this one would block the last thread that can"
+                  + " complete futures. Continue with thenCompose instead of join or get."
+                  + " The call that the callback waits for goes on, and may take effect");
+        }
+        // Only a later callback can end this wait, so a check would just add its delay.
+        if (completer == CallbackThreads.this) {
+          passTurn(this);
+          watchIfOthersWait();
+        }
       }
     }
 

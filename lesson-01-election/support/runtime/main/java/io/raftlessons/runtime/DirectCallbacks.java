@@ -81,6 +81,7 @@ final class DirectCallbacks implements Executor {
     } catch (Throwable e) {
       LOG.error("a callback on the raft loop failed", e);
     }
+    OwnThreads.clearInterrupt();
   }
 
   /** Lets callbacks wait again, in front of those that were posted in the meantime. */

@@ -47,6 +47,7 @@ final class NettyThread extends NetworkThread {
   }
 
   private void run(Runnable task) {
+    OwnThreads.adopt();
     try {
       task.run();
     } finally {

@@ -67,6 +67,7 @@ final class NetworkLoop implements EventLoop {
     } catch (Throwable e) {
       LOG.error("a task of loop {} failed", name, e);
     }
+    OwnThreads.clearInterrupt();
   }
 
   @Override

@@ -47,6 +47,7 @@ public final class SerialExecutor implements Executor {
         tasks.remove().run();
         returned = true;
       } finally {
+        OwnThreads.clearInterrupt();
         more = due.decrementAndGet() > 0;
         if (more && !returned) {
           executor.execute(this::runAll); // the exception ends this loop, not the other tasks

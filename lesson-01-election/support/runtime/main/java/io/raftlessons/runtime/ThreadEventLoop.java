@@ -180,6 +180,7 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
   }
 
   private void run() {
+    OwnThreads.adopt();
     try {
       while (!closed) {
         runDueTimers();
@@ -236,7 +237,7 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
       waiter.await(next == null ? Long.MAX_VALUE / 2 : Math.max(0, next.at - now()));
     }
     asleep.set(false);
-    // An interrupt that a task left pending would turn every later park into a busy wait.
+    // An interrupt from another thread would turn every later park into a busy wait.
     Thread.interrupted();
   }
 
@@ -252,6 +253,7 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
     } catch (Throwable e) {
       report(e);
     }
+    OwnThreads.clearInterrupt();
   }
 
   /**

@@ -78,6 +78,18 @@ class CallbackThreadsTest {
   }
 
   @Test
+  void interruptFlagOfACallbackDoesNotReachTheNextOne() {
+    Runnable interrupts =
+        () -> {
+          ran.add("interrupted: " + Thread.currentThread().isInterrupted());
+          Thread.currentThread().interrupt();
+        };
+    callbacks.execute(new CallbackBatch(List.of(interrupts, interrupts)));
+    await().atMost(SOON).until(() -> ran.size() == 2);
+    assertThat(ran).containsOnly("interrupted: false");
+  }
+
+  @Test
   void callbackThatThrowsDoesNotStopItsBatch() {
     callbacks.execute(
         new CallbackBatch(
