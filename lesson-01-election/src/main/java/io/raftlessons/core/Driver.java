@@ -71,7 +71,8 @@ public final class Driver {
   private static final long TELL_AGAIN_NANOS = 100_000_000;
 
   private final EventLoop raft;
-  private final Transport transport;
+  private final Transport incoming;
+  private final SendGuard transport;
   private final RaftCore core;
   private final StepObserver observer;
   private final Consumer<Throwable> failed;
@@ -118,7 +119,8 @@ public final class Driver {
     commit =
         new GroupCommit<>(
             raft, failStop(host.loop("io")), this::write, this::synced, this::failSoon);
-    this.transport = host.transport();
+    incoming = host.transport();
+    transport = new SendGuard(incoming, raft);
     this.core = core;
     this.observer = observer;
     this.failed =
@@ -171,8 +173,8 @@ public final class Driver {
 
   /** Starts to receive messages and to set alarms. May be called from any thread. */
   public void start() {
-    transport.whenBroken(this::transportBroke);
-    transport.handle(message -> raft.execute(() -> receive(message)));
+    incoming.whenBroken(this::transportBroke);
+    incoming.handle(message -> raft.execute(() -> receive(message)));
     raft.execute(() -> input("start", core::onTime));
   }
 

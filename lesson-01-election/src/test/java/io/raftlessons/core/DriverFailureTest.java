@@ -5,6 +5,8 @@ import static io.raftlessons.core.CoreFixture.heartbeat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlessons.runtime.CapturedLog;
+import io.raftlessons.runtime.Undeclared;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.junit.jupiter.api.BeforeEach;
@@ -209,6 +211,25 @@ class DriverFailureTest extends DriverFixture {
           });
       assertThat(journal).containsExactly("observer notified");
       stoppedAtOnce();
+    }
+
+    @Test
+    void exceptionsWhileMessagesAreSentLoseThemWithOneWarning() {
+      host.onSend =
+          message -> {
+            throw Undeclared.raise(new IOException("the queue is full"));
+          };
+      try (CapturedLog log = new CapturedLog(SendGuard.class).muted()) {
+        step(
+            s -> {
+              s.emit(new LogWrite("a"));
+              s.sendNow("s2", body());
+              s.sendAfterSync("s3", body());
+            });
+        host.settle();
+        assertThat(log.warnings()).singleElement().asString().contains("s2", "Transport.send");
+      }
+      assertThat(failures).isEmpty();
     }
 
     @Test

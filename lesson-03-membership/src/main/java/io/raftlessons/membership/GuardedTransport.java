@@ -13,7 +13,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Makes the calls about addresses to a transport, and survives their exceptions. A program's own
  * transport may throw for an address that it cannot parse. That address is in the log of each
- * server, so an exception on the raft loop would stop the whole group, also after a restart.
+ * server, so an exception on the raft loop would stop the whole group, also after a restart. Code
+ * in Kotlin or with Lombok throws checked exceptions too.
  */
 final class GuardedTransport {
   private static final Logger LOG = LoggerFactory.getLogger(GuardedTransport.class);
@@ -28,7 +29,7 @@ final class GuardedTransport {
   Optional<String> addressProblem(String id, String address) {
     try {
       return Objects.requireNonNull(transport.addressProblem(id, address), "the result is null");
-    } catch (RuntimeException e) {
+    } catch (Exception e) {
       return Optional.of("Transport.addressProblem failed for " + address + ": " + Reasons.of(e));
     }
   }
@@ -37,7 +38,7 @@ final class GuardedTransport {
   void members(Configuration latest) {
     try {
       transport.members(latest);
-    } catch (RuntimeException e) {
+    } catch (Exception e) {
       LOG.error(
           "Transport.members failed, so some of the members {} may be unreachable. Check their addresses",
           Configurations.text(latest),
@@ -49,7 +50,7 @@ final class GuardedTransport {
   SortedMap<String, String> unreachable() {
     try {
       return Objects.requireNonNull(transport.unreachable(), "the result is null");
-    } catch (RuntimeException e) {
+    } catch (Exception e) {
       LOG.warn("Transport.unreachable failed: {}", Reasons.of(e));
       return new TreeMap<>();
     }

@@ -7,6 +7,7 @@ import io.raftlessons.runtime.Reasons;
 import io.raftlessons.runtime.Transport;
 import io.raftlessons.wire.Server;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -68,8 +69,8 @@ final class MoveCheck {
     }
     CompletableFuture<Optional<PeerIdentity>> answer;
     try {
-      answer = transport.identify(id, address, limit);
-    } catch (RuntimeException e) {
+      answer = Objects.requireNonNull(transport.identify(id, address, limit), "the result is null");
+    } catch (Exception e) {
       answer = new CompletableFuture<>();
       answer.completeExceptionally(e);
     }

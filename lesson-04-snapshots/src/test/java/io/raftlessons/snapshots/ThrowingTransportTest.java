@@ -8,9 +8,11 @@ import io.raftlessons.core.RaftConfig;
 import io.raftlessons.core.Role;
 import io.raftlessons.runtime.CapturedLog;
 import io.raftlessons.runtime.Transport;
+import io.raftlessons.runtime.Undeclared;
 import io.raftlessons.wire.Configuration;
 import io.raftlessons.wire.Envelope;
 import java.io.IOException;
+import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -38,7 +40,7 @@ class ThrowingTransportTest {
 
     private static void parse(String address) {
       if (address.equals("malformed")) {
-        throw new IllegalArgumentException("cannot parse");
+        throw Undeclared.raise(new UnknownHostException("cannot parse"));
       }
     }
 

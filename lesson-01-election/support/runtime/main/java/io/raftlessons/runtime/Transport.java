@@ -37,7 +37,8 @@ public interface Transport extends AutoCloseable {
 
   /**
    * Sends a message to {@code envelope.getTo()}. Drops it if the peer is unknown or unreachable, or
-   * if its queue is full.
+   * if its queue is full. A server treats an exception of this method as a lost message, and stops
+   * at an {@link Error}.
    */
   void send(Envelope envelope);
 
