@@ -51,7 +51,7 @@ class Database implements AutoCloseable {
     try {
       work.run();
       execute("COMMIT");
-    } catch (SQLException | IOException | RuntimeException e) {
+    } catch (Throwable e) {
       try {
         execute("ROLLBACK");
       } catch (SQLException rollback) {

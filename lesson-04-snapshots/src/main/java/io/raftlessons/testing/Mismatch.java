@@ -21,8 +21,8 @@ final class Mismatch extends RuntimeException {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("The check was interrupted", e);
-    } catch (Exception | AssertionError | OutOfMemoryError e) {
-      // A restore that has misread a length often asks for a huge array.
+    } catch (Throwable e) {
+      // Errors count too: a restore that has misread a length often asks for a huge array.
       throw new Mismatch(method, e);
     }
   }

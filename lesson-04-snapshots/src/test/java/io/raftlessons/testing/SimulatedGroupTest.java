@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 import io.raftlessons.replication.Applied;
 import io.raftlessons.replication.StateMachine;
 import io.raftlessons.runtime.CapturedLog;
+import io.raftlessons.runtime.Undeclared;
 import io.raftlessons.snapshots.Raft;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -19,8 +20,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -187,6 +190,19 @@ class SimulatedGroupTest {
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("seed 7")
         .hasRootCauseInstanceOf(NumberFormatException.class);
+  }
+
+  @Test
+  void checkedExceptionOrErrorAtAStartFailsTheTestWithTheSeed() {
+    for (Throwable thrown : List.of(new TimeoutException(), new StackOverflowError())) {
+      Function<String, Sum> factory =
+          id -> {
+            throw Undeclared.raise(thrown);
+          };
+      assertThatThrownBy(() -> new SimulatedGroup<>(7, IDS, factory))
+          .hasMessageContaining("seed 7")
+          .hasCause(thrown);
+    }
   }
 
   @Test

@@ -74,7 +74,7 @@ final class GaplessIngress implements Ingress {
       for (int number : numbers) {
         answers.add(store.execute(new Request(Sessions.FIRST_CLIENT, number, "APPEND", "k", "x")));
       }
-    } catch (RuntimeException | AssertionError e) {
+    } catch (Throwable e) {
       answers.add(e.getClass().getName()); // a store may fail at a gap, which is a result too
     }
     return answers;

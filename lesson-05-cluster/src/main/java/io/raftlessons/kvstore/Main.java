@@ -47,7 +47,7 @@ public final class Main {
       stop(e);
     } catch (UncheckedIOException e) {
       stop(Objects.requireNonNull(e.getCause()));
-    } catch (RuntimeException | Error e) {
+    } catch (Throwable e) {
       e.printStackTrace();
       System.exit(1); // or the threads of HTTP would keep a server without Raft alive
     }

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.raftlessons.emptypage.archive.Archive;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
 import io.raftlessons.emptypage.storage.SavedState;
-import java.io.IOException;
 import java.io.PrintStream;
 import java.util.Set;
 import java.util.concurrent.Executors;
@@ -52,7 +51,7 @@ final class Uploader {
       archive.publish(toBackup(snapshot));
       publishedIndex = snapshot.index();
       System.out.println("The bucket has the snapshot up to entry " + publishedIndex);
-    } catch (IOException | RuntimeException | Error e) {
+    } catch (Throwable e) {
       // The executor would hide an uncaught failure, and cancel all later uploads.
       errors.println("The upload has failed, and is repeated: " + e);
     }

@@ -246,7 +246,7 @@ public final class SimWorld {
     Observer observer = new Observer(host);
     try {
       starter.start(host, observer);
-    } catch (IOException | RuntimeException e) {
+    } catch (Exception e) {
       observer.failed(e);
     }
   }

@@ -276,7 +276,7 @@ public final class Replica<M extends StateMachine> {
   private void restoreMachine(Snapshot snapshot) {
     try {
       machine.restore(snapshot.state());
-    } catch (RuntimeException e) {
+    } catch (Exception e) {
       // The machine knows only a text, so its exception does not name the snapshot.
       String problem = "s" + me + " cannot read the snapshot at index " + snapshot.index();
       String advice = ". Keep its files, and run it with the classes that wrote the snapshot";

@@ -36,12 +36,9 @@ public final class CallGuard {
     failure = null;
     try {
       guard.accept(call);
-    } catch (BrokenRule
-        | EndlessLoop
-        | StackOverflowError
-        | RuntimeException
-        | AssertionError
-        | LinkageError e) {
+    } catch (RunEnded ours) {
+      throw ours;
+    } catch (Throwable e) {
       failure = failure == null ? e : failure;
     } finally {
       turns.endCall();

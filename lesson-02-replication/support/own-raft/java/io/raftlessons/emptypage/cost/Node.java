@@ -7,6 +7,7 @@ import io.raftlessons.emptypage.RaftServer.Message;
 import io.raftlessons.emptypage.RaftServer.Saved;
 import io.raftlessons.emptypage.check.EndlessLoop;
 import io.raftlessons.emptypage.check.Entries;
+import io.raftlessons.emptypage.check.RunEnded;
 import io.raftlessons.emptypage.check.WatchedServer;
 import io.raftlessons.emptypage.snapshots.SnapshotServer;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.InstallSnapshot;
@@ -141,9 +142,11 @@ final class Node implements ReadOutside {
         };
     try {
       network.solution.guard().accept(observed);
+    } catch (RunEnded ours) {
+      throw ours;
     } catch (EndlessLoop | StackOverflowError e) {
       throw failure("runs too long in one call", e);
-    } catch (RuntimeException | AssertionError | LinkageError e) {
+    } catch (Throwable e) {
       throw failure("throws " + e.getClass().getName(), e);
     }
   }

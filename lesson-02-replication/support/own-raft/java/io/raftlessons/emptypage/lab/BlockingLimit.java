@@ -1,5 +1,6 @@
 package io.raftlessons.emptypage.lab;
 
+import io.raftlessons.emptypage.check.RunEnded;
 import io.raftlessons.emptypage.check.WatchedServer;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
@@ -89,7 +90,7 @@ final class BlockingLimit {
   }
 
   /** An error, so that neither the student's code nor the checker catches it. */
-  private static final class Abandoned extends Error {
+  private static final class Abandoned extends RunEnded {
     private static final long serialVersionUID = 1;
   }
 }

@@ -2,13 +2,14 @@ package io.raftlessons.emptypage.steps;
 
 import io.raftlessons.course.steps.StepResult.State;
 import io.raftlessons.emptypage.check.Implementation;
+import io.raftlessons.emptypage.check.RunEnded;
 import java.util.List;
 import java.util.function.Supplier;
 
 /** One run of a script. Records its moves, and ends the script at an unmet expectation. */
 public final class Scene {
   /** Ends a script. This is an error, so that the student's code does not catch it. */
-  static final class Ended extends Error {
+  static final class Ended extends RunEnded {
     private static final long serialVersionUID = 1;
 
     final State state;

@@ -6,7 +6,6 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import io.raftlessons.emptypage.archive.Archive;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
 import io.raftlessons.emptypage.storage.SavedState;
-import java.io.IOException;
 import java.util.concurrent.Executors;
 
 /**
@@ -33,7 +32,7 @@ final class Uploader {
         publishedIndex = snapshot.index();
         System.out.println("The bucket has the snapshot up to entry " + publishedIndex);
       }
-    } catch (IOException | RuntimeException | Error e) {
+    } catch (Throwable e) {
       // The executor would hide an uncaught failure, and cancel all later uploads.
       System.err.println("The upload has failed, and is repeated: " + e);
     }

@@ -158,7 +158,7 @@ public final class Backup implements Finale.Uploads {
         archive.publish(newest);
         failing = false;
       }
-    } catch (IOException | RuntimeException | Error e) {
+    } catch (Throwable e) {
       // The executor would hide an uncaught failure, and cancel all later uploads.
       if (!failing && !thread.isShutdown()) {
         String reason = e instanceof IOException ? e.getMessage() : e.toString();
