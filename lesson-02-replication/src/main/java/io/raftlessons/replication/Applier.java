@@ -1,8 +1,8 @@
 package io.raftlessons.replication;
 
+import io.raftlessons.replication.MachineGuard.Kind;
 import io.raftlessons.runtime.EventLoop;
 import io.raftlessons.wire.Entry;
-import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs the state machine on the apply loop. Unless the host is in direct mode, that loop has its
  * own thread, so a slow state machine cannot keep the server from processing the leader's messages.
- * In the direct mode, commands and queries pause whenever they have used up a {@link TimeSlice}.
+ * Batches that have waited for a busy machine are merged, up to the {@link MergeLimit}. In the
+ * direct mode, commands and queries pause whenever they have used up a {@link TimeSlice}.
  */
 final class Applier {
   /**
@@ -25,7 +26,21 @@ final class Applier {
   record Batch(List<Entry> entries, List<byte[]> results) {}
 
   /** A query that runs when everything up to {@code index} is applied. */
-  private record Read(long index, long sequence, Runnable query) {}
+  private record Read(long index, long sequence, Runnable query, Consumer<Throwable> failed) {}
+
+  /** The task that applies committed entries, together with those of the tasks directly behind. */
+  private final class Committed implements Runnable {
+    final List<Entry> entries;
+
+    Committed(List<Entry> entries) {
+      this.entries = entries;
+    }
+
+    @Override
+    public void run() {
+      applyNow(nextBatch(entries));
+    }
+  }
 
   /**
    * A request for a view of the state machine. One of the two functions is called, unless the
@@ -38,11 +53,12 @@ final class Applier {
   private final EventLoop loop;
   private final MachineCursor cursor;
   private final Consumer<Batch> done;
-  private final Consumer<Throwable> failed;
+  private final MachineGuard guard;
   private final BooleanSupplier onRaftLoop;
   private final TimeSlice commandTime;
   private final TimeSlice queryTime;
   private final BatchLimit batchLimit;
+  private final MergeLimit mergeLimit;
 
   /**
    * Waiting reads, ordered by index, so that a read of an old index never waits for one of a newer
@@ -55,9 +71,6 @@ final class Applier {
   private LogStart lastApplied = LogStart.BEGINNING;
   private @Nullable Entry configuration;
 
-  /** Whether the machine gets no more calls. Only {@link #stopAtOnce} sets it on another thread. */
-  private volatile boolean ended;
-
   /**
    * Stores the parts of a snapshot that a user restores (lesson 4). Without lesson 4 it is null.
    */
@@ -69,8 +82,11 @@ final class Applier {
    */
   private @Nullable Entry part;
 
-  /** The tasks that wait for a part to be stored, or for the next time slice. */
+  /** The tasks that wait to be merged, for a part to be stored, or for the next time slice. */
   private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+
+  /** Whether the apply loop has a task that will run the newest entries in {@link #waiting}. */
+  private boolean isRunPosted;
 
   /**
    * Whether some parts of a restore are still missing. A view must wait for them, because it would
@@ -83,30 +99,48 @@ final class Applier {
   /**
    * @param onRaftLoop returns whether the caller runs on the thread of the raft loop
    * @param sliceNanos how long commands, and how long queries, may hold that thread at a time
+   * @param callNanos how long a call of the machine on any other thread should take at most
    * @param done is called on the apply loop after each batch
-   * @param failed is called on the apply loop if the state machine throws an exception. The machine
-   *     is not called again after that
    */
   Applier(
       EventLoop loop,
       BooleanSupplier onRaftLoop,
       long sliceNanos,
+      long callNanos,
       MachineCursor cursor,
-      Consumer<Batch> done,
-      Consumer<Throwable> failed) {
+      MachineGuard guard,
+      Consumer<Batch> done) {
     this.loop = loop;
     this.cursor = cursor;
     this.done = done;
-    this.failed = failed;
+    this.guard = guard;
     this.onRaftLoop = onRaftLoop;
     commandTime = new TimeSlice(loop, sliceNanos, this::runWaiting);
     queryTime = new TimeSlice(loop, sliceNanos, this::serveReads);
     batchLimit = new BatchLimit(sliceNanos, cursor.machine());
+    mergeLimit = new MergeLimit(callNanos);
   }
 
   /** Applies the next entries. May be called on any thread. */
   void apply(List<Entry> entries) {
-    inOrder(() -> applyNow(entries));
+    loop.execute(
+        () -> {
+          waiting.add(new Committed(entries));
+          runWaitingSoon();
+        });
+  }
+
+  /** Runs the waiting tasks after the loop has added the entries that are still in its queue. */
+  private void runWaitingSoon() {
+    if (!isRunPosted) {
+      isRunPosted = true;
+      loop.execute(
+          () -> {
+            isRunPosted = false;
+            runWaiting();
+            serveReads();
+          });
+    }
   }
 
   private void inOrder(Runnable task) {
@@ -137,6 +171,32 @@ final class Applier {
     return slice.isUsedUp() && onRaftLoop.getAsBoolean();
   }
 
+  /**
+   * Returns the entries for the next call of the machine, and leaves the rest waiting. Entries
+   * never overtake a waiting view or restore, which belongs to its place in the log.
+   */
+  private List<Entry> nextBatch(List<Entry> oldest) {
+    int limit =
+        onRaftLoop.getAsBoolean()
+            ? Math.max(oldest.size(), batchLimit.entries())
+            : mergeLimit.entries(oldest.size());
+    List<Entry> batch = new ArrayList<>(takeUpTo(limit, oldest));
+    while (batch.size() < limit && waiting.peek() instanceof Committed next) {
+      waiting.remove();
+      batch.addAll(takeUpTo(limit - batch.size(), next.entries));
+    }
+    return batch;
+  }
+
+  /** Returns the first entries of a list, and puts the others in front of the waiting tasks. */
+  private List<Entry> takeUpTo(int limit, List<Entry> entries) {
+    if (entries.size() <= limit) {
+      return entries;
+    }
+    waiting.addFirst(new Committed(entries.subList(limit, entries.size())));
+    return entries.subList(0, limit);
+  }
+
   private void applyNow(List<Entry> entries) {
     int first = 0;
     while (first < entries.size() && entries.get(first).getType() != Entry.Type.RESTORE) {
@@ -150,44 +210,37 @@ final class Applier {
    */
   private void applyNow(List<Entry> entries, int first) {
     int applied = first == 0 ? 0 : applyUpToPart(entries.subList(0, first));
-    if (applied < first && !ended) {
+    if (applied < first && !guard.hasEnded()) {
       waiting.addFirst(() -> applyNow(entries.subList(applied, entries.size()), first - applied));
-    } else if (first < entries.size() && !ended) {
+    } else if (first < entries.size() && !guard.hasEnded()) {
       applyPart(entries.get(first), entries.subList(first + 1, entries.size()));
     }
   }
 
   private void applyPart(Entry entry, List<Entry> behind) {
     if (parts == null) {
-      fail(new IllegalStateException("entry " + entry.getIndex() + " needs lesson 4"));
+      guard.fail(new IllegalStateException("entry " + entry.getIndex() + " needs lesson 4"));
       return;
     }
     part = entry;
     if (!behind.isEmpty()) {
-      waiting.addFirst(() -> applyNow(behind));
+      waiting.addFirst(new Committed(behind));
     }
     parts.accept(entry);
   }
 
   /** Applies entries that are not parts of a restore, and returns how many it has applied. */
   private int applyUpToPart(List<Entry> entries) {
-    if (ended) {
-      return 0; // the entries after a failed one must not be applied without it
-    }
-    int applied = 0;
-    try {
-      List<byte[]> results =
-          onRaftLoop.getAsBoolean() ? resultsWithinSlice(entries) : results(entries);
-      applied = results.size();
-      Batch batch = new Batch(entries.subList(0, applied), results);
+    List<byte[]> results =
+        onRaftLoop.getAsBoolean() ? resultsWithinSlice(entries) : results(entries);
+    if (!results.isEmpty()) {
+      Batch batch = new Batch(entries.subList(0, results.size()), results);
       noteLast(batch.entries());
       done.accept(batch);
       resumeViews(); // the restore is complete, or a new leader has not continued it
-    } catch (RuntimeException | Error e) {
-      fail(e);
     }
     serveReads();
-    return applied;
+    return results.size();
   }
 
   /**
@@ -217,21 +270,22 @@ final class Applier {
     loop.executeBlocking(
         () -> {
           Entry kept = part;
-          if (ended || kept == null) {
+          if (kept == null) {
             state.discard();
             return;
           }
-          try {
-            cursor.restore(kept.getIndex(), kept.getTerm(), state);
-            cursor.requireSameHistory(kept);
+          MachineGuard.Call restore =
+              () -> {
+                cursor.restore(kept.getIndex(), kept.getTerm(), state);
+                cursor.requireSameHistory(kept);
+              };
+          if (restoreNow(restore, state)) {
             noteLast(List.of(kept));
             done.accept(new Batch(List.of(kept), List.of(NOTHING)));
             partsMissing = more;
             if (!more) {
               resumeViews();
             }
-          } catch (IOException | RuntimeException | Error e) {
-            fail(e);
           }
           part = null;
           runWaiting();
@@ -257,11 +311,6 @@ final class Applier {
     }
   }
 
-  private void fail(Throwable cause) {
-    ended = true;
-    failed.accept(cause);
-  }
-
   /**
    * Takes a view of the state machine between two batches, on the apply loop. While a restore is
    * incomplete, or a durable machine is ahead of the applied entries, the view waits. May be called
@@ -283,20 +332,15 @@ final class Applier {
   }
 
   private void viewNow(ViewRequest request) {
-    if (ended) {
-      return;
-    }
     if (cursor.isAheadOf(lastApplied.index())) {
       views.add(request); // the view would contain commands after its index
       return;
     }
-    try {
-      request
-          .taken()
-          .accept(new MachineView(lastApplied, configuration, cursor.machine().snapshot()));
-    } catch (Throwable e) {
-      request.failed().accept(e);
-    }
+    guard.inspect(Kind.SNAPSHOT, () -> request.taken().accept(takeView()), request.failed());
+  }
+
+  private MachineView takeView() {
+    return new MachineView(lastApplied, configuration, cursor.machine().snapshot());
   }
 
   /**
@@ -308,73 +352,68 @@ final class Applier {
   void restore(LogStart at, @Nullable Entry configuration, MachineRestore state, Runnable then) {
     inOrderBlocking(
         () -> {
-          if (ended) {
-            state.discard();
-            return;
-          }
-          try {
-            cursor.restore(at.index(), at.term(), state);
+          if (restoreNow(() -> cursor.restore(at.index(), at.term(), state), state)) {
             this.lastApplied = at;
             this.configuration = configuration;
             then.run();
             resumeViews();
-          } catch (IOException | RuntimeException | Error e) {
-            fail(e);
           }
           serveReads();
         });
+  }
+
+  /** Sets the state, or else frees it. Returns whether the machine goes on with that state. */
+  private boolean restoreNow(MachineGuard.Call restore, MachineRestore state) {
+    if (!guard.change(Kind.RESTORE, restore)) {
+      state.discard();
+    }
+    return !guard.hasEnded();
   }
 
   /**
    * Runs {@code query} on the apply loop as soon as everything up to {@code index} is applied. The
    * query never runs if {@link #stop} is called or the machine throws an exception before that. May
    * be called on any thread.
+   *
+   * @param failed gets the exception of the query. A query changes nothing, so the machine goes on
    */
-  void read(long index, Runnable query) {
+  void read(long index, Runnable query, Consumer<Throwable> failed) {
     loop.execute(
         () -> {
-          reads.add(new Read(index, ++lastRead, query));
-          serveReads();
+          reads.add(new Read(index, ++lastRead, query, failed));
+          if (!isRunPosted) { // Otherwise the query would overtake the entries that came before it.
+            serveReads();
+          }
         });
   }
 
   private void serveReads() {
-    while (!ended
+    while (!guard.hasEnded()
         && !reads.isEmpty()
         && reads.element().index() <= lastApplied.index()
         && !mustPause(queryTime)) {
-      Runnable query = reads.remove().query();
+      Read read = reads.remove();
+      long start = loop.now();
+      guard.inspect(Kind.QUERY, read.query()::run, read.failed());
       if (onRaftLoop.getAsBoolean()) {
-        long start = loop.now();
-        query.run();
         queryTime.use(loop.now() - start);
-      } else {
-        query.run();
       }
     }
-    if (ended) {
+    if (guard.hasEnded()) {
       reads.clear();
     }
   }
 
-  /** Drops all work that has not begun, even if the apply loop is busy. */
-  void stopAtOnce() {
-    ended = true;
-  }
-
   /** Stops applying entries and answering reads. May be called on any thread. */
   void stop() {
-    loop.execute(
-        () -> {
-          ended = true;
-          serveReads();
-        });
+    guard.end();
+    loop.execute(this::serveReads);
   }
 
   /** Applies entries until the time slice is used up. Returns the results of the applied ones. */
   private List<byte[]> resultsWithinSlice(List<Entry> entries) {
     List<byte[]> results = new ArrayList<>();
-    while (results.size() < entries.size() && !commandTime.isUsedUp()) {
+    while (results.size() < entries.size() && !commandTime.isUsedUp() && !guard.hasEnded()) {
       int from = results.size();
       int count = Math.min(entries.size() - from, batchLimit.entries());
       long start = loop.now();
@@ -386,7 +425,14 @@ final class Applier {
     return results;
   }
 
+  /** Returns one result for each entry, or no result if the machine has failed or ended. */
   private List<byte[]> results(List<Entry> entries) {
+    List<byte[]> results = new ArrayList<>(entries.size());
+    guard.change(Kind.APPLY, () -> results.addAll(callMachine(entries)));
+    return results;
+  }
+
+  private List<byte[]> callMachine(List<Entry> entries) {
     List<StateMachine.Command> commands = new ArrayList<>(entries.size());
     for (Entry entry : entries) {
       cursor.requireSameHistory(entry);
@@ -399,13 +445,18 @@ final class Applier {
                 entry.getExtensions().toByteArray()));
       }
     }
+    int count = commands.size(); // The machine may change the list.
+    long start = loop.now();
     List<byte[]> answers = cursor.apply(commands, entries.get(entries.size() - 1));
-    if (answers == null || answers.size() != commands.size()) {
+    if (count > 0) {
+      mergeLimit.measured(count, loop.now() - start);
+    }
+    if (answers == null || answers.size() != count) {
       throw new IllegalStateException(
           "the state machine gave "
               + (answers == null ? "null instead of a list of" : answers.size())
               + " results for "
-              + commands.size()
+              + count
               + " commands");
     }
     Iterator<byte[]> next = answers.iterator();

@@ -25,10 +25,11 @@ public interface BatchingStateMachine extends StateMachine {
    */
   @Override
   default List<byte[]> apply(List<Command> batch) {
+    int count = batch.size(); // The machine may change the list.
     List<byte[]> results = applyBatch(batch);
-    if (results.size() != batch.size()) {
+    if (results.size() != count) {
       throw new IllegalStateException(
-          "applyBatch gave " + results.size() + " results for " + batch.size() + " commands");
+          "applyBatch gave " + results.size() + " results for " + count + " commands");
     }
     return results;
   }

@@ -66,6 +66,9 @@ public interface DurableStateMachine extends StateMachine {
    * transaction. A machine that needs several transactions stores {@link Checkpoint#RESTORING} in
    * the first one, and the given checkpoint in the last one.
    *
+   * <p>A failed read throws an unchecked exception, so roll back in {@code finally}. Never store
+   * the checkpoint after an exception: the next start would take the partial state for the whole.
+   *
    * @param checkpoint has the index of the snapshot. It replaces any checkpoint in the snapshot's
    *     content, which may come from another server or group
    * @throws IOException if the stream is damaged or has an unknown format, or if the state cannot

@@ -77,7 +77,7 @@ public final class LogCache implements LogStore {
   public void sync() throws IOException {
     try {
       store.sync();
-    } catch (IOException | RuntimeException e) {
+    } catch (Throwable e) {
       cached.clear(); // from now on every call must fail, also a read of cached entries
       throw e;
     }

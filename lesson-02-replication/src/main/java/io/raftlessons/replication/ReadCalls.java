@@ -44,8 +44,7 @@ final class ReadCalls {
    * up to it. May be called on any thread.
    */
   CompletableFuture<Long> index(ReadRequest request) {
-    return make(
-        request, (readIndex, call) -> applier.read(readIndex, () -> call.answer(readIndex)));
+    return make(request, (readIndex, call) -> call.askAt(readIndex, () -> readIndex));
   }
 
   /**
@@ -53,7 +52,7 @@ final class ReadCalls {
    * index. It completes with the result of the query. May be called on any thread.
    */
   <T extends @Nullable Object> CompletableFuture<T> query(ReadRequest request, Supplier<T> query) {
-    return make(request, (readIndex, call) -> applier.read(readIndex, () -> call.ask(query)));
+    return make(request, (readIndex, call) -> call.askAt(readIndex, query));
   }
 
   private <T extends @Nullable Object> CompletableFuture<T> make(
@@ -102,12 +101,9 @@ final class ReadCalls {
       confirmed.at(readIndex, this);
     }
 
-    private void ask(Supplier<T> query) {
-      try {
-        answer(query.get());
-      } catch (RuntimeException | Error e) {
-        refuse(e); // a query changes nothing, so only its caller gets the exception
-      }
+    private void askAt(long readIndex, Supplier<T> query) {
+      // If the caller has gone, its query would only delay the callers that still wait.
+      applier.read(readIndex, () -> answer(isDone() ? null : query.get()), this::refuse);
     }
 
     private void answer(@Nullable T result) {

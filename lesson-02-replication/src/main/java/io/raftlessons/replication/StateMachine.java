@@ -14,7 +14,12 @@ import java.util.List;
  * calls at the same time. The queries of {@link ReplicationNode#read} run on the same loop.
  *
  * <p>The machine must be empty at each start of its server. A machine that keeps its state, for
- * example in a database, implements {@link DurableStateMachine}.
+ * example in a database, implements {@link DurableStateMachine}. The server cannot detect a machine
+ * that an earlier server has used, such as a singleton, and applies the commands to it again.
+ *
+ * <p>An <em>exception</em> below means everything that a call can throw: also an {@link Error}, and
+ * a checked exception of Kotlin or Lombok. If a call of {@code apply}, {@code snapshot} or a query
+ * has not returned after three seconds, the server logs its stack, and continues to wait.
  */
 public interface StateMachine {
   /**
@@ -36,7 +41,12 @@ public interface StateMachine {
 
   /**
    * Applies committed commands in order. An exception stops the server, which then neither calls
-   * the machine again nor takes a snapshot of it.
+   * the machine again nor takes a snapshot of it. The same holds after a call in which the machine
+   * has shut its server down. Do not call {@code System.exit} here: a shutdown hook that stops the
+   * server would wait 30 seconds for this call.
+   *
+   * <p>Commands that have waited for a busy machine arrive together, in calls that take about one
+   * election timeout at most. So the batches differ between servers.
    *
    * <p>A command is <em>invalid</em> if this version understands it, and every version refuses it.
    * Return a result that says so. A command is <em>unknown</em> if this version cannot tell what it
@@ -47,7 +57,8 @@ public interface StateMachine {
    * <p>Parse each request of a client before you propose it. A command that no version knows stops
    * every server, at each start.
    *
-   * @return one result for each command, in order; never null
+   * @return one result for each command, in order; never null. The callers get these arrays later
+   *     and on another thread, so the machine must not reuse or change them
    */
   List<byte[]> apply(List<Command> batch);
 
@@ -62,7 +73,11 @@ public interface StateMachine {
   Snapshot snapshot();
 
   /**
-   * Replaces the whole state by that of a snapshot.
+   * Replaces the whole state by that of a snapshot. An exception stops the server.
+   *
+   * <p>The stream is buffered. If a read fails, the stream throws an {@link
+   * java.io.UncheckedIOException}, which a {@code Scanner} does not swallow, and the server reports
+   * its cause. So roll a transaction back in {@code finally}.
    *
    * @throws IOException if the stream is damaged, or has a format that this version does not know.
    *     The state is undefined then
@@ -73,7 +88,12 @@ public interface StateMachine {
   interface Snapshot {
     /**
      * Writes the state. Called on a different thread than {@link StateMachine#apply}. The method
-     * may close the stream.
+     * may close the stream. A slow call also delays the snapshots that this server sends and
+     * receives.
+     *
+     * <p>The stream is buffered, and the server flushes it. A failed write fails the snapshot, even
+     * if this method swallows the exception. Flush each {@code Writer} or buffer of your own,
+     * because the server cannot tell a truncated snapshot from a complete one.
      */
     void writeTo(OutputStream out) throws IOException;
   }

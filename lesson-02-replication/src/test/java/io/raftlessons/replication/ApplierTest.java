@@ -3,26 +3,38 @@ package io.raftlessons.replication;
 import static io.raftlessons.replication.ReplicationFixture.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlessons.runtime.Undeclared;
 import io.raftlessons.wire.Entry;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 class ApplierTest {
+  private static final long SECOND = 1_000_000_000;
+
   private final ManualLoop loop = new ManualLoop();
   private final List<List<StateMachine.Command>> batches = new ArrayList<>();
   private final List<Applier.Batch> done = new ArrayList<>();
   private final List<Throwable> failures = new ArrayList<>();
   private final List<Throwable> viewFailures = new ArrayList<>();
+  private final List<Throwable> queryFailures = new ArrayList<>();
   private final List<String> reads = new ArrayList<>();
   private Function<List<StateMachine.Command>, List<byte[]>> answers =
       batch -> batch.stream().map(StateMachine.Command::data).toList();
   private boolean snapshots;
   private final Applier applier =
       new Applier(
-          loop, () -> false, 1, new MachineCursor(new EchoMachine()), done::add, failures::add);
+          loop,
+          () -> false,
+          1,
+          SECOND,
+          new MachineCursor(new EchoMachine()),
+          new MachineGuard(loop::now, failures::add),
+          done::add);
 
   private final class EchoMachine extends TestMachine {
     @Override
@@ -90,7 +102,7 @@ class ApplierTest {
   }
 
   private void read(long index, String name) {
-    applier.read(index, () -> reads.add(name));
+    applier.read(index, () -> reads.add(name), queryFailures::add);
   }
 
   @Test
@@ -280,5 +292,82 @@ class ApplierTest {
     loop.runAll();
     assertThat(failures).singleElement().asString().contains("too deep");
     assertThat(batches).hasSize(1);
+  }
+
+  @Test
+  void checkedExceptionInApplyEndsBatchesViewsAndReads() {
+    snapshots = true;
+    answers =
+        batch -> {
+          throw Undeclared.raise(new IOException("locked"));
+        };
+    applier.apply(List.of(entry(1, 1)));
+    view();
+    applier.apply(List.of(entry(2, 1)));
+    read(0, "at 0");
+    loop.runAll();
+    assertThat(failures).singleElement().isInstanceOf(IOException.class);
+    assertThat(batches).hasSize(1);
+    assertThat(kept).isEmpty();
+    assertThat(reads).isEmpty();
+  }
+
+  @Test
+  void noBatchFollowsACheckedExceptionInRestore() {
+    MachineRestore failing =
+        machine -> {
+          throw Undeclared.raise(new TimeoutException("locked"));
+        };
+    applier.restore(new LogStart(5, 1, 0), null, failing, () -> kept.add("restored"));
+    applier.apply(List.of(entry(6, 1)));
+    loop.runAll();
+    assertThat(failures).singleElement().isInstanceOf(TimeoutException.class);
+    assertThat(kept).isEmpty();
+    assertThat(batches).isEmpty();
+  }
+
+  @Test
+  void checkedExceptionInAQueryFailsOnlyThatRead() {
+    Runnable failing =
+        () -> {
+          throw Undeclared.raise(new IOException("no such column"));
+        };
+    applier.read(0, failing, queryFailures::add);
+    read(0, "next");
+    loop.runAll();
+    assertThat(queryFailures).singleElement().isInstanceOf(IOException.class);
+    assertThat(reads).containsExactly("next");
+    assertThat(failures).isEmpty();
+  }
+
+  @Test
+  void machineThatEmptiesItsBatchStillOwesOneResultForEachCommand() {
+    answers =
+        batch -> {
+          batch.clear();
+          return List.of();
+        };
+    applier.apply(List.of(entry(1, 1)));
+    loop.runAll();
+    assertThat(failures).singleElement().asString().contains("0 results for 1 commands");
+  }
+
+  @Test
+  void waitingBatchesAreMergedButNotAcrossAViewOrARestore() {
+    snapshots = true;
+    applier.apply(List.of(entry(1, 1), entry(2, 1), entry(3, 1)));
+    loop.runAll();
+    applier.apply(List.of(entry(4, 1)));
+    read(0, "between two batches");
+    applier.apply(List.of(entry(5, 1)));
+    view();
+    applier.apply(List.of(entry(6, 1)));
+    applier.restore(
+        new LogStart(8, 1, 0), null, machine -> kept.add("after " + applied()), () -> {});
+    applier.apply(List.of(entry(9, 1)));
+    loop.runAll();
+    assertThat(batches).extracting(List::size).containsExactly(3, 2, 1, 1);
+    assertThat(kept).containsExactly("view at 5", "after [1, 2, 3, 4, 5, 6]");
+    assertThat(reads).hasSize(1);
   }
 }

@@ -64,6 +64,7 @@ class ReplicationNodeStartTest {
             Map.entry("applied_index", "1"),
             Map.entry("commit_index", "1"),
             Map.entry("failure", "none"),
+            Map.entry("fsm_call_time", "0"),
             Map.entry("fsm_pending", "0"),
             Map.entry("last_contact", "0"),
             Map.entry("last_log_index", "2"),

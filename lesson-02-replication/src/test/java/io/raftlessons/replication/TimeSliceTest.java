@@ -75,9 +75,10 @@ class TimeSliceTest {
         new SharedLoop(),
         () -> onRaftLoop,
         SLICE,
+        20 * SLICE,
         new MachineCursor(machine),
-        batch -> batch.entries().forEach(entry -> reported.add(entry.getIndex())),
-        failures::add);
+        new MachineGuard(() -> now, failures::add),
+        batch -> batch.entries().forEach(entry -> reported.add(entry.getIndex())));
   }
 
   private static List<Long> indexes(long last) {
@@ -157,7 +158,7 @@ class TimeSliceTest {
 
   @Test
   void queriesThatWaitForOneIndexRunInShortSlices() {
-    indexes(5_000).forEach(read -> applier.read(1, () -> now += 30 * MICRO));
+    indexes(5_000).forEach(read -> applier.read(1, () -> now += 30 * MICRO, failures::add));
     assertThat(longestHold(() -> applier.apply(entries(1, 1)))).isLessThan(2 * SLICE);
     assertThat(now).isEqualTo(5_001 * 30 * MICRO);
   }

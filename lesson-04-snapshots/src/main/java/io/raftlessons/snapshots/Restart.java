@@ -4,6 +4,7 @@ import io.raftlessons.membership.ConfigurationHistory;
 import io.raftlessons.replication.LogStart;
 import io.raftlessons.replication.LogStore;
 import io.raftlessons.replication.MachineCursor;
+import io.raftlessons.replication.MachineGuard;
 import io.raftlessons.runtime.Reasons;
 import io.raftlessons.runtime.RepairAdvice;
 import io.raftlessons.runtime.StableStore;
@@ -53,7 +54,10 @@ record Restart(Optional<SnapshotMeta> snapshot, List<PassedOver> passedOver) {
   private static void restore(MachineCursor cursor, SnapshotMeta meta, InputStream content)
       throws IOException {
     try {
-      cursor.restore(meta.getIndex(), meta.getTerm(), machine -> machine.restore(content));
+      cursor.restore(
+          meta.getIndex(),
+          meta.getTerm(),
+          machine -> MachineGuard.restore(machine, content, () -> false));
     } catch (Throwable e) {
       new UnreadableSnapshot(meta, e).throwInSameClass();
       throw e;

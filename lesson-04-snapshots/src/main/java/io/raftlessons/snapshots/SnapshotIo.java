@@ -2,6 +2,7 @@ package io.raftlessons.snapshots;
 
 import com.google.protobuf.ByteString;
 import io.raftlessons.replication.LogStart;
+import io.raftlessons.replication.MachineGuard;
 import io.raftlessons.replication.MachineRestore;
 import io.raftlessons.replication.Replica;
 import io.raftlessons.replication.StateMachine;
@@ -206,7 +207,7 @@ final class SnapshotIo {
       @Override
       public void into(StateMachine machine) throws IOException {
         try {
-          machine.restore(MachineStreams.input(content, server));
+          MachineGuard.restore(machine, content, server::isShutDown);
         } catch (Throwable e) {
           // A shutdown also ends the stream, and then nothing is wrong with the snapshot.
           if (!server.isShutDown()) {

@@ -2,6 +2,7 @@ package io.raftlessons.snapshots;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftlessons.core.FailStopLoop;
+import io.raftlessons.replication.MachineGuard;
 import io.raftlessons.replication.MachineView;
 import io.raftlessons.replication.RaftException;
 import io.raftlessons.replication.RaftLog;
@@ -290,8 +291,7 @@ final class SnapshotTaker {
     SnapshotMeta meta;
     try (release;
         SnapshotSink sink = store.create(begun(view))) {
-      view.state().writeTo(MachineStreams.output(sink, replica));
-      MachineStreams.requireRunning(replica); // The view may have ignored a failed write.
+      MachineGuard.write(view.state(), sink, replica::isShutDown);
       meta = sink.publish();
     } catch (Throwable e) {
       failSnapshot(e);

@@ -1,5 +1,6 @@
 package io.raftlessons.snapshots;
 
+import io.raftlessons.replication.MachineGuard;
 import io.raftlessons.replication.ReleasableSnapshot;
 import io.raftlessons.replication.StateMachine;
 import io.raftlessons.runtime.EventLoop;
@@ -32,7 +33,7 @@ final class ViewRelease implements AutoCloseable {
   private void release() {
     if (view instanceof ReleasableSnapshot releasable && !released.getAndSet(true)) {
       try {
-        releasable.release();
+        MachineGuard.run(releasable::release);
       } catch (Throwable e) {
         LOG.warn("the state machine cannot release the view of a snapshot", e);
       }

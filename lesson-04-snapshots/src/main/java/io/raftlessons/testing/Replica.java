@@ -97,13 +97,14 @@ final class Replica<M extends StateMachine> implements AutoCloseable {
         batch.stream()
             .map(command -> Logs.copy(command, command.index(), command.timeMillis()))
             .toList();
+    List<Command> given = new ArrayList<>(copies); // A server lets its machine change the list too.
     List<byte[]> answers =
         call(
             "apply()",
             () ->
                 machine instanceof DurableStateMachine durable
-                    ? durable.apply(copies, checkpoint(index))
-                    : machine.apply(copies));
+                    ? durable.apply(given, checkpoint(index))
+                    : machine.apply(given));
     checkpoints = List.of(checkpoint(index));
     if (answers == null || answers.size() != batch.size()) {
       throw new Mismatch(

@@ -4,6 +4,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.util.Arrays;
 
 /** Streams that keep the contracts of the JDK, but are less convenient than an array. */
@@ -41,12 +42,12 @@ final class Streams {
     }
 
     @Override
-    public int read() throws IOException {
+    public int read() {
       return checked(rest.read());
     }
 
     @Override
-    public int read(byte[] target, int offset, int length) throws IOException {
+    public int read(byte[] target, int offset, int length) {
       return length == 0
           ? 0
           : checked(rest.read(target, offset, Math.min(length, 1 + reads++ % 3)));
@@ -57,9 +58,10 @@ final class Streams {
       return rest.skip(Math.min(count, 1));
     }
 
-    private int checked(int result) throws IOException {
+    private int checked(int result) {
       if (result < 0 && failsAtEnd) {
-        throw new IOException("the check simulates a read error");
+        // The stream of a server throws an unchecked exception too.
+        throw new UncheckedIOException(new IOException("the check simulates a read error"));
       }
       return result;
     }

@@ -1,0 +1,176 @@
+package io.raftlessons.replication;
+
+import io.raftlessons.replication.StateMachine.Snapshot;
+import io.raftlessons.runtime.Internal;
+import io.raftlessons.runtime.OwnThreads;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes each call into a state machine, its snapshots and the queries, under these rules:
+ *
+ * <ul>
+ *   <li>Everything that a call throws is a failure: errors, and also the checked exceptions that
+ *       Kotlin or Lombok let pass.
+ *   <li>After a failed change, the state is unknown, so the machine gets no further call.
+ *   <li>A call leaves no interrupt flag behind on the library's threads.
+ *   <li>A failed read or write of a snapshot fails the call, even if the machine ignores it.
+ * </ul>
+ *
+ * <p>An instance guards the calls of one apply loop. The static methods may run on any thread.
+ */
+@Internal
+public final class MachineGuard {
+  /** Code that calls the program's code. */
+  public interface Call {
+    void run() throws IOException;
+  }
+
+  /** The kinds of calls on the apply loop. */
+  enum Kind {
+    APPLY("apply"),
+    RESTORE("restore"),
+    SNAPSHOT("snapshot"),
+    QUERY("a query");
+
+    /** The name of the call in messages. */
+    final String text;
+
+    Kind(String text) {
+      this.text = text;
+    }
+  }
+
+  /**
+   * A call that has not returned.
+   *
+   * @param since when the call began, in nanoseconds of {@link #clock}
+   */
+  record Running(Kind kind, long since, OwnThreads.Handle thread) {}
+
+  private final LongSupplier clock;
+  private final Consumer<Throwable> stopServer;
+
+  /** Whether the machine gets no more calls. */
+  private volatile boolean ended;
+
+  /** The current call; null between two calls. */
+  private volatile @Nullable Running running;
+
+  /**
+   * @param clock returns the time of the apply loop in nanoseconds
+   * @param stopServer is called on the apply loop when a change has failed
+   */
+  MachineGuard(LongSupplier clock, Consumer<Throwable> stopServer) {
+    this.clock = clock;
+    this.stopServer = stopServer;
+  }
+
+  /**
+   * Makes a call that changes the state. A failure ends the machine.
+   *
+   * @return false if the call was not made, because the machine has ended
+   */
+  boolean change(Kind kind, Call call) {
+    return inspect(kind, call, this::fail);
+  }
+
+  /**
+   * Makes a call that only reads the state, so the machine goes on after a failure.
+   *
+   * @return false if the call was not made, because the machine has ended
+   */
+  boolean inspect(Kind kind, Call call, Consumer<Throwable> failed) {
+    if (ended) {
+      return false; // the entries after a failed one must not be applied without it
+    }
+    try {
+      running = new Running(kind, clock.getAsLong(), OwnThreads.current());
+      run(call);
+    } catch (Throwable e) {
+      failed.accept(e);
+    } finally {
+      running = null;
+    }
+    return true;
+  }
+
+  /** Ends the machine, and stops its server. */
+  void fail(Throwable cause) {
+    end();
+    stopServer.accept(cause);
+  }
+
+  /** Lets no further call begin. May be called on any thread. */
+  void end() {
+    ended = true;
+  }
+
+  boolean hasEnded() {
+    return ended;
+  }
+
+  /** Returns the current call of the apply loop; null if there is none. Thread-safe. */
+  @Nullable Running running() {
+    return running;
+  }
+
+  /** Returns for how many nanoseconds a call has been running. Thread-safe. */
+  long nanosOf(Running call) {
+    return Math.max(0, clock.getAsLong() - call.since());
+  }
+
+  /** Returns whether the caller is inside a call of the apply loop. Thread-safe. */
+  boolean isInCall() {
+    Running call = running;
+    return call != null && call.thread().isCurrent();
+  }
+
+  /** Makes a call whose failure the caller handles. */
+  public static void run(Call call) throws IOException {
+    try {
+      call.run();
+    } finally {
+      OwnThreads.clearInterrupt();
+    }
+  }
+
+  /**
+   * Lets a machine restore a snapshot from a buffered stream.
+   *
+   * @param isShutDown ends the stream, so that a shutdown does not wait for a large snapshot
+   * @throws IOException the exception of the first failed read, or else that of the machine
+   */
+  public static void restore(StateMachine machine, InputStream content, BooleanSupplier isShutDown)
+      throws IOException {
+    StreamFailure failure = new StreamFailure(isShutDown);
+    try {
+      machine.restore(new MachineInput(content, failure));
+    } finally {
+      failure.rethrow();
+    }
+  }
+
+  /**
+   * Lets a view write its whole content through a buffered stream. The sink stays open.
+   *
+   * @param isShutDown ends the stream, so that a shutdown does not wait for a large snapshot
+   * @throws IOException the exception of the first failed write, or else that of the view
+   */
+  public static void write(Snapshot view, OutputStream sink, BooleanSupplier isShutDown)
+      throws IOException {
+    StreamFailure failure = new StreamFailure(isShutDown);
+    OutputStream out = new MachineOutput(sink, failure);
+    try {
+      run(() -> view.writeTo(out));
+      out.flush();
+    } finally {
+      failure.rethrow();
+    }
+  }
+}

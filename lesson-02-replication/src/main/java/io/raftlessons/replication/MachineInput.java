@@ -1,0 +1,77 @@
+package io.raftlessons.replication;
+
+import java.io.BufferedInputStream;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+
+/**
+ * The buffered stream from which a state machine restores a snapshot. A failed read throws an
+ * unchecked exception, because a {@code Scanner} takes an IOException for the end of the snapshot.
+ * A durable machine would then store a part of the state under the checkpoint of the whole.
+ *
+ * <p>Reads and skips do not stop at the end of the buffer, because programs that have only seen a
+ * file's stream may ignore the returned count.
+ */
+final class MachineInput extends FilterInputStream {
+  private final InputStream content;
+  private final StreamFailure failure;
+
+  MachineInput(InputStream content, StreamFailure failure) {
+    super(new BufferedInputStream(content));
+    this.content = content;
+    this.failure = failure;
+  }
+
+  private interface Operation {
+    long run() throws IOException;
+  }
+
+  private long guarded(Operation operation) {
+    try {
+      return recorded(operation);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private long recorded(Operation operation) throws IOException {
+    try {
+      failure.requireUsable();
+      return operation.run();
+    } catch (Throwable e) {
+      failure.note(e);
+      failure.rethrow();
+      throw e;
+    }
+  }
+
+  @Override
+  public int read() {
+    return (int) guarded(in::read);
+  }
+
+  @Override
+  public int read(byte[] bytes, int from, int length) {
+    int count = (int) guarded(() -> in.readNBytes(bytes, from, length));
+    return count == 0 && length > 0 ? -1 : count;
+  }
+
+  @Override
+  public long skip(long count) {
+    long buffered = guarded(() -> in.skip(count));
+    return buffered + guarded(() -> in.skip(count - buffered));
+  }
+
+  @Override
+  public int available() {
+    return (int) guarded(in::available);
+  }
+
+  /** Leaves the buffer open, because the streams of our stores can be read after a close. */
+  @Override
+  public void close() throws IOException {
+    content.close();
+  }
+}
