@@ -16,6 +16,12 @@ public interface Effect {
   interface Write extends Effect {}
 
   /**
+   * An effect that completes a caller's future. The core puts it behind all other effects of its
+   * turn. So the role and the configuration of that turn are published before the caller wakes up.
+   */
+  interface Answer extends Effect {}
+
+  /**
    * A message that may leave before anything is on disk, such as a leader's AppendEntries. {@link
    * Driver} passes it to the transport.
    */

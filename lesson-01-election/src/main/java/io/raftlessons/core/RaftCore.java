@@ -204,6 +204,7 @@ public final class RaftCore {
     private final String leaderBefore = leader;
     private final HardState diskBefore = disk;
     private final List<Effect> emitted = new ArrayList<>(4);
+    private final List<Effect> answers = new ArrayList<>();
     private @Nullable ArrayDeque<Runnable> events;
 
     Work(long now) {
@@ -300,6 +301,9 @@ public final class RaftCore {
       }
       if (role() != roleBefore || newTerm || !leader().equals(leaderBefore)) {
         emitted.add(new Effect.RoleChanged(role(), currentTerm(), leader()));
+      }
+      if (!answers.isEmpty()) {
+        emitted.addAll(answers);
       }
       long wakeAt = Long.MAX_VALUE;
       for (Part part : parts) {
@@ -464,7 +468,11 @@ public final class RaftCore {
 
     @Override
     public void emit(Effect effect) {
-      emitted.add(effect);
+      if (effect instanceof Effect.Answer) {
+        answers.add(effect);
+      } else {
+        emitted.add(effect);
+      }
     }
 
     @Override

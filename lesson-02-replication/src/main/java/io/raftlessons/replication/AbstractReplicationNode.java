@@ -18,6 +18,13 @@ import org.jspecify.annotations.Nullable;
  * The calls that every server with a replicated log offers. The servers of lessons 2, 3 and 4
  * extend this class. All methods are thread-safe. Futures complete on the host's callbacks
  * executor.
+ *
+ * <p>Cancelling a future, or completing it with {@link CompletableFuture#orTimeout}, ends only the
+ * wait. A command, a change, a transfer, a restore or a shutdown goes on, and may take effect.
+ *
+ * <p>If a call changes this server's role, configuration or latest snapshot, or fails because the
+ * role has changed, the getters show that change when the future completes. But {@code lastApplied}
+ * may lag; see {@link #indexes}.
  */
 public abstract class AbstractReplicationNode {
   private final Replica replica;
@@ -42,7 +49,7 @@ public abstract class AbstractReplicationNode {
    * @param command at most {@link ReplicationConfig#maxEntryBytes} bytes
    * @return a future that fails with a {@link RaftException}. After {@link
    *     RaftException.LeadershipLost} and {@link RaftException.Shutdown} the command may still take
-   *     effect; after all others it never does
+   *     effect, or have done so; after all others it never does
    */
   public CompletableFuture<Applied> apply(byte[] command) {
     return propose(Entry.Type.COMMAND, ByteString.copyFrom(command));
@@ -83,8 +90,9 @@ public abstract class AbstractReplicationNode {
   }
 
   /**
-   * Completes when this server has applied everything that was proposed before this call. Fails
-   * like {@link #apply(byte[])}.
+   * Completes when this server has applied everything that was in its log before this call, and the
+   * earlier calls of {@code apply} that it has accepted. The barrier can overtake an open call of
+   * {@code submit}, so wait for the future of that call. Fails like {@link #apply(byte[])}.
    */
   public CompletableFuture<Applied> barrier() {
     return propose(Entry.Type.BARRIER, ByteString.EMPTY);
@@ -156,7 +164,11 @@ public abstract class AbstractReplicationNode {
     return replica.setup.config().localId();
   }
 
-  /** Returns the role of this server: follower, candidate or leader. */
+  /**
+   * Returns the role of this server: follower, candidate or leader. With pre-vote, a voter that
+   * reaches no majority stays a follower, so use {@link #leader} to detect a group without a
+   * leader.
+   */
   public Role state() {
     return status().role();
   }
@@ -231,7 +243,12 @@ public abstract class AbstractReplicationNode {
     return Duration.ofNanos(replica.driver.pendingSyncNanos());
   }
 
-  /** Returns the indexes of the log at one moment. */
+  /**
+   * Returns the indexes of the log at one moment. {@code lastApplied} can lag behind the index of a
+   * write or a read that has just completed, because the answer does not wait for it. After a
+   * start, {@code commitIndex} and {@code lastApplied} are those of the snapshot until a leader is
+   * known.
+   */
   public Replica.Indexes indexes() {
     return replica.published.indexes();
   }

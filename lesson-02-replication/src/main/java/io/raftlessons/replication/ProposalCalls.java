@@ -282,8 +282,22 @@ final class ProposalCalls {
   }
 
   /**
+   * Fails the callers up to the last index of a snapshot that has replaced the state. This server
+   * never applies their entries. The snapshot does not tell whether it contains such an entry, or
+   * one of another leader in its place.
+   */
+  void coveredBySnapshot(long index) {
+    while (!callers.isEmpty() && callers.getFirst().index() <= index) {
+      String why =
+          "leadership was lost, and a snapshot covers the index of the entry: its outcome is unknown";
+      callers.getFirst().future().fail(new RaftException.LeadershipLost(why));
+      callers.removeFirst();
+    }
+  }
+
+  /**
    * Fails the callers whose entries are not committed. The others get their answer when their entry
-   * is applied.
+   * is applied, or when a snapshot covers it.
    */
   void leadershipLost(long commitIndex) {
     failAbove(

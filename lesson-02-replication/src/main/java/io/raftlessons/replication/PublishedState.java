@@ -21,7 +21,7 @@ final class PublishedState implements StepObserver {
   private final StepObserver next;
   private final Runnable learnedLogTime;
   private boolean knowsLogTime;
-  private volatile Indexes indexes = new Indexes(0, 0, 0, 0);
+  private volatile Indexes indexes;
   private volatile OptionalLong leaderHeardAt = OptionalLong.empty();
   private volatile Reads.Counts readCounts = new Reads.Counts(0, 0);
 
@@ -40,13 +40,17 @@ final class PublishedState implements StepObserver {
     this.replication = replication;
     this.reads = reads;
     this.next = next;
+    indexes = currentIndexes();
+  }
+
+  private Indexes currentIndexes() {
+    return new Indexes(
+        log.lastIndex(), log.lastTerm(), replication.commitIndex(), replication.lastApplied());
   }
 
   @Override
   public void stepped(RaftCore core, Object input, Effects effects) {
-    indexes =
-        new Indexes(
-            log.lastIndex(), log.lastTerm(), replication.commitIndex(), replication.lastApplied());
+    indexes = currentIndexes();
     if (leaderHeardAt.isPresent() || !core.leader().isEmpty()) {
       leaderHeardAt = OptionalLong.of(core.leaderHeardAt());
     }

@@ -19,7 +19,7 @@ public sealed interface ReadEffect extends Effect {
    * @param leader the id of the leader; "" if unknown
    */
   record ReadFailed(long requestId, Reason reason, String why, String leader)
-      implements ReadEffect {}
+      implements ReadEffect, Effect.Answer {}
 
   /** Why a read failed. */
   enum Reason {

@@ -129,7 +129,8 @@ public abstract class AbstractMembership implements Membership, PeerListener {
       String why = wanted.isEmpty() ? "there is no other voter" : "there is no voter " + wanted;
       fail(step, requestId, Reason.INVALID, why);
     } else {
-      transfer.start(requestId, target.get(), step.now() + config.electionTimeoutNanos());
+      long deadline = step.now() + config.electionTimeoutNanos();
+      transfer.start(requestId, target.get(), step.currentTerm(), deadline);
       timeoutNowAt = step.now();
     }
   }
@@ -179,7 +180,11 @@ public abstract class AbstractMembership implements Membership, PeerListener {
       configurationChanged(step);
     }
     changes.committed(step, commitIndex);
+    boolean led = step.role() == Role.LEADER;
     leaveIfRemoved(step);
+    if (led && step.role() != Role.LEADER) {
+      transfer.leaderLeaves();
+    }
   }
 
   @Override
@@ -213,11 +218,20 @@ public abstract class AbstractMembership implements Membership, PeerListener {
   @Override
   public void becameFollower(Step step) {
     if (transfer.underWay()) {
+      answerTransfer(step);
       transfer.end();
-      step.emit(new TransferDone(transfer.requestId()));
     }
     changes.leadershipLost(step);
     refusals.leadershipLost(step);
+  }
+
+  private void answerTransfer(Step step) {
+    if (transfer.hasSucceeded(step.currentTerm())) {
+      step.emit(new TransferDone(transfer.requestId()));
+    } else {
+      String why = "leadership was lost, and " + transfer.target() + " is not known to take over";
+      fail(step, transfer.requestId(), Reason.LEADERSHIP_LOST, why);
+    }
   }
 
   /** Names a successor, so that the group need not wait for an election timeout. */
@@ -226,6 +240,7 @@ public abstract class AbstractMembership implements Membership, PeerListener {
     Optional<String> next =
         transfer.underWay() ? Optional.of(transfer.target()) : mostAdvanced(step);
     next.ifPresent(voter -> sendTimeoutNow(step, voter));
+    transfer.leaderLeaves();
   }
 
   @Override
@@ -405,7 +420,7 @@ public abstract class AbstractMembership implements Membership, PeerListener {
 
   /**
    * Returns the voter with the most complete log. A voter that was heard recently is preferred,
-   * because the others may be down.
+   * because the others may be down. Among equal logs, the latest contact decides.
    */
   protected final Optional<String> mostAdvanced(Step step) {
     long lately = step.now() - config.electionTimeoutNanos();
@@ -413,7 +428,8 @@ public abstract class AbstractMembership implements Membership, PeerListener {
         .filter(history::votes)
         .max(
             Comparator.comparing((String id) -> step.heardAt(id) > lately)
-                .thenComparing(this::matchIndex));
+                .thenComparing(this::matchIndex)
+                .thenComparing(step::heardAt));
   }
 
   /** Returns up to which index a follower has acknowledged the log; 0 for an unknown one. */
@@ -528,6 +544,9 @@ public abstract class AbstractMembership implements Membership, PeerListener {
   public void complete(Envelope.Builder message) {
     message.setReceiverLife(disks.latestLifeOf(message.getTo()));
     groups.complete(message);
+    if (message.hasTimeoutNow()) {
+      transfer.timeoutNowSent(message.getTo()); // also if a subclass has built the message itself
+    }
   }
 
   /** {@inheritDoc} Other servers take a command as proof of a commit, see {@link FirstCommit}. */

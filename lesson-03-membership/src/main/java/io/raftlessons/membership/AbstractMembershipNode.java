@@ -55,6 +55,8 @@ public abstract class AbstractMembershipNode extends AbstractReplicationNode {
   private final Replica replica;
   private final OpenCalls<ServerFuture<ChangeResult>> changes;
   private final OpenCalls<ServerFuture<@Nullable Void>> transfers;
+  private final OpenCalls<ServerFuture<@Nullable Void>> bootstraps;
+  private final LastTransfer lastTransfer;
   private final Observers observers;
   private final RefusedMembers refused = new RefusedMembers();
   private final GuardedTransport transport;
@@ -72,6 +74,8 @@ public abstract class AbstractMembershipNode extends AbstractReplicationNode {
     this.replica = replica;
     changes = new OpenCalls<>(replica);
     transfers = new OpenCalls<>(replica);
+    bootstraps = new OpenCalls<>(replica);
+    lastTransfer = new LastTransfer(replica, parts.membership());
     configuration = ConfigurationStatus.of(parts.history());
     transport = new GuardedTransport(host.transport());
     host.transport().leadership(() -> state() == Role.LEADER);
@@ -92,13 +96,20 @@ public abstract class AbstractMembershipNode extends AbstractReplicationNode {
     replica.on(
         ChangeFailed.class,
         failed -> changes.fail(failed.requestId(), MembershipException.of(failed, unreachable())));
-    replica.on(
-        TransferDone.class, done -> transfers.end(done.requestId(), call -> call.succeed(null)));
-    replica.on(
-        TransferFailed.class,
-        failed -> transfers.fail(failed.requestId(), MembershipException.of(failed)));
+    replica.on(TransferDone.class, this::transferDone);
+    replica.on(TransferFailed.class, this::transferFailed);
     observers.observe(replica);
     refused.observe(replica, refusal);
+  }
+
+  private void transferDone(TransferDone done) {
+    transfers.end(done.requestId(), call -> call.succeed(null));
+    lastTransfer.done(done);
+  }
+
+  private void transferFailed(TransferFailed failed) {
+    lastTransfer.failed(failed); // first, so that the program's next attempt comes too late
+    transfers.fail(failed.requestId(), MembershipException.of(failed));
   }
 
   /** Returns which members the transport cannot reach, and why; "" if there are none. */
@@ -137,19 +148,22 @@ public abstract class AbstractMembershipNode extends AbstractReplicationNode {
   /**
    * Writes the first configuration of a running server that has no state.
    *
-   * @return a future that fails with a {@link MembershipException} with the reason INVALID in these
-   *     cases: the configuration is invalid, this server is not one of its voters, or the server
-   *     already has a state
+   * @return a future that completes when the configuration is on disk. It fails with a {@link
+   *     MembershipException} with the reason INVALID in these cases: the configuration is invalid,
+   *     this server is not one of its voters, or the server already has a state. After {@link
+   *     RaftException.Shutdown}, the disk may or may not have the configuration
    */
   public CompletableFuture<@Nullable Void> bootstrapCluster(Configuration first) {
     Objects.requireNonNull(first, "first");
-    return ask(
-        step -> {
+    return bootstraps.make(
+        new ServerFuture<>(replica),
+        (step, id) -> {
           Optional<String> refused = parts.membership().bootstrap(step, first);
           if (refused.isPresent()) {
-            throw MembershipException.invalid(refused.get());
+            bootstraps.fail(id, MembershipException.invalid(refused.get()));
+          } else {
+            replica.afterFirstLogWrite(() -> bootstraps.end(id, call -> call.succeed(null)));
           }
-          return null;
         });
   }
 
@@ -193,7 +207,8 @@ public abstract class AbstractMembershipNode extends AbstractReplicationNode {
    *     is not the newest one, the call fails with CONFLICT. 0 accepts any configuration. This is
    *     checked for the first log entry of the change, but not for the later entry that gives the
    *     server its vote
-   * @param timeout the longest time for the whole change; zero for no limit
+   * @param timeout the longest time for the whole change; zero for no limit. An entry that is in
+   *     the log by then may still be committed
    * @return a future that fails with a {@link RaftException}. A {@link MembershipException} says
    *     how far the change came
    */
@@ -212,8 +227,9 @@ public abstract class AbstractMembershipNode extends AbstractReplicationNode {
   }
 
   /**
-   * Takes away the vote of a server, which still gets the log. Parameters and errors are those of
-   * {@link #addVoter}.
+   * Takes away the vote of a server, which still gets the log. Until that server knows that the
+   * change is committed, it may still be elected, and then leads only until it has committed the
+   * change. Parameters and errors are those of {@link #addVoter}.
    */
   public CompletableFuture<ChangeResult> demoteVoter(String id, long prevIndex, Duration timeout) {
     return change(new Change.DemoteVoter(id), prevIndex, timeout);
@@ -221,8 +237,9 @@ public abstract class AbstractMembershipNode extends AbstractReplicationNode {
 
   /**
    * Removes a server. A leader that removes itself leads until the change is committed, and then
-   * steps down. The caller must shut it down. Parameters and errors are those of {@link #addVoter}.
-   * If the server is not a member, the answer is only what this leader believes.
+   * steps down. The caller must shut it down, but only after a success: if the call fails, the
+   * server may stay a member. Parameters and errors are those of {@link #addVoter}. If the server
+   * is not a member, the answer is only what this leader believes.
    */
   public CompletableFuture<ChangeResult> removeServer(String id, long prevIndex, Duration timeout) {
     return change(new Change.RemoveServer(id), prevIndex, timeout);
@@ -245,11 +262,18 @@ public abstract class AbstractMembershipNode extends AbstractReplicationNode {
 
   /**
    * Transfers leadership to the voter with the most complete log (thesis 3.10). The leader refuses
-   * proposals during the transfer. The future completes when this server is no longer the leader.
-   * Usually the other server is the leader by then, but this server does not know that yet.
+   * proposals during the transfer. It prefers voters that it has heard within an election timeout,
+   * and among equal logs the one that it has heard last.
    *
-   * @return a future that fails with a {@link RaftException}. After TIMEOUT this server is still
-   *     the leader
+   * <p>The future completes when this server has stepped down for a higher term. Usually that is
+   * the target's election, but this server does not know the winner yet. A leader that must leave
+   * anyway, because it was removed or its disk hangs, does not wait for that term. Its future
+   * completes when it has told the target to campaign.
+   *
+   * @return a future that fails with a {@link RaftException}. A {@link MembershipException} has the
+   *     reason LEADERSHIP_LOST if this server has stepped down for want of a quorum, and TIMEOUT if
+   *     it still leads after an election timeout. In both cases, a late message can still make the
+   *     target the leader
    */
   public CompletableFuture<@Nullable Void> leadershipTransfer() {
     return transfer("");
@@ -352,11 +376,17 @@ public abstract class AbstractMembershipNode extends AbstractReplicationNode {
 
   /**
    * Stops the server like {@link #shutdown}, but a leader first transfers its leadership, so that
-   * the group can continue at once. If the transfer fails, the server stops anyway.
+   * the group can continue at once. If the transfer fails, the server stops anyway. It also stops
+   * if the caller cancels the future or sets a timeout on it.
+   *
+   * <p>This method may be called repeatedly, and all calls share one transfer. If the program has
+   * begun a transfer, the server waits for that one, and makes its own only if that one fails.
    */
   public CompletableFuture<@Nullable Void> shutdownGracefully() {
-    return replica.joinableByMachine(
-        leadershipTransfer().handle((done, failed) -> null).thenCompose(next -> shutdown()));
+    CompletableFuture<@Nullable Void> stopped =
+        lastTransfer.begin().thenCompose(next -> shutdown());
+    // A stage that its caller has completed never runs, so the caller gets a copy.
+    return replica.joinableByMachine(stopped.copy());
   }
 
   /**

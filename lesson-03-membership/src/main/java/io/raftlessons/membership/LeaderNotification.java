@@ -8,7 +8,8 @@ import java.util.concurrent.atomic.AtomicReference;
 /**
  * Tells whether this server has become leader or has stopped being leader (HashiCorp's LeaderCh).
  * It keeps only the newest change. So a slow caller may miss that the server was leader for a
- * moment, but never gets an outdated state. Thread-safe.
+ * moment, but never gets a change that a later report has replaced. Changes are reported in order
+ * with the callbacks, so a slow callback delays them. Thread-safe.
  */
 public final class LeaderNotification {
   private final AtomicReference<Optional<Boolean>> newest = new AtomicReference<>(Optional.empty());

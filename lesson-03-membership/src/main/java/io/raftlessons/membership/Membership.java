@@ -29,7 +29,7 @@ public interface Membership extends Part, LogListener {
 
   /**
    * Transfers leadership to another voter. The transfer is aborted after a minimum election
-   * timeout.
+   * timeout, and fails if the leader loses its quorum before that.
    *
    * @param target the id of the voter; "" for the one with the most complete log
    */

@@ -24,7 +24,7 @@ public sealed interface MembershipEffect extends Effect {
    * @param logged false if nothing had to change
    */
   record ChangeDone(long requestId, long index, Configuration configuration, boolean logged)
-      implements MembershipEffect {}
+      implements MembershipEffect, Effect.Answer {}
 
   /**
    * Reports that a change was not made, or only partly. {@link AbstractMembershipNode} fails the
@@ -35,20 +35,21 @@ public sealed interface MembershipEffect extends Effect {
    */
   record ChangeFailed(
       long requestId, Reason reason, String why, Reached reached, long index, String leader)
-      implements MembershipEffect {}
+      implements MembershipEffect, Effect.Answer {}
 
   /**
-   * Reports that the leader that was to transfer its leadership is no longer the leader. {@link
+   * Reports that a transfer has ended the leadership of this server: the server has seen a higher
+   * term, or it has left on purpose after its TimeoutNow to the target. {@link
    * AbstractMembershipNode} completes the caller's future.
    */
-  record TransferDone(long requestId) implements MembershipEffect {}
+  record TransferDone(long requestId) implements MembershipEffect, Effect.Answer {}
 
   /**
-   * Reports that a leadership transfer failed, because this server is still the leader or was not
-   * the leader at all. {@link AbstractMembershipNode} fails the caller's future.
+   * Reports that a leadership transfer was refused or has timed out, or that this server has lost
+   * its quorum during the transfer. {@link AbstractMembershipNode} fails the caller's future.
    */
   record TransferFailed(long requestId, Reason reason, String why, String leader)
-      implements MembershipEffect {}
+      implements MembershipEffect, Effect.Answer {}
 
   /**
    * Reports that this leader has not heard from a member for an election timeout. It is not

@@ -67,7 +67,8 @@ public final class MembershipException extends RaftException {
   /**
    * Returns the reason: LEADERSHIP_LOST, INVALID, CONFLICT, TIMEOUT or TOO_SLOW. After
    * LEADERSHIP_LOST, the next leader commits or removes a change that was only logged. Its
-   * configuration shows which one it was.
+   * configuration shows which one it was. A transfer has this reason if its leader has stepped down
+   * for want of a quorum.
    */
   public Reason reason() {
     return reason;

@@ -18,6 +18,15 @@ public final class Transfer implements Gate {
   private long deadline;
   private long saidInTerm;
 
+  /** The term of the leader that has begun the running transfer. */
+  private long term;
+
+  /** Whether the target of the running transfer was sent TimeoutNow. */
+  private boolean targetTold;
+
+  /** Whether the leader steps down on purpose, because it was removed or its disk hangs. */
+  private boolean leaderLeaves;
+
   /** Returns whether a transfer is running. */
   public boolean underWay() {
     return !target.isEmpty();
@@ -36,10 +45,31 @@ public final class Transfer implements Gate {
     return deadline;
   }
 
-  void start(long requestId, String target, long deadline) {
+  void start(long requestId, String target, long term, long deadline) {
     this.requestId = requestId;
     this.target = target;
+    this.term = term;
     this.deadline = deadline;
+    targetTold = false;
+    leaderLeaves = false;
+  }
+
+  /** Notes that this server sends TimeoutNow to a voter. */
+  void timeoutNowSent(String to) {
+    targetTold |= to.equals(target);
+  }
+
+  /** Notes that the leader steps down on purpose, and so cannot wait for the target's election. */
+  void leaderLeaves() {
+    leaderLeaves = true;
+  }
+
+  /**
+   * Returns whether the end of the leadership counts as a success of the running transfer. A leader
+   * that has only lost its quorum has no sign that any server takes over.
+   */
+  boolean hasSucceeded(long currentTerm) {
+    return currentTerm > term || (leaderLeaves && targetTold);
   }
 
   void end() {

@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of the snapshots that other threads than the raft loop may read. Updated after every
@@ -22,6 +24,13 @@ final class PublishedSnapshots implements StepObserver {
   private volatile SortedMap<String, Sending> sending = Collections.emptySortedMap();
   private volatile SortedMap<String, Integer> refusals = Collections.emptySortedMap();
   private volatile Optional<SnapshotMeta> latest;
+
+  /** This server's own snapshot while it is durable but not in {@link #latest} yet, else null. */
+  private final AtomicReference<@Nullable SnapshotMeta> announced = new AtomicReference<>();
+
+  /** The announced snapshot that has reached the raft loop in this step; null if none has. */
+  private @Nullable SnapshotMeta arrived;
+
   private Consumer<String> ended = peer -> {};
   private Runnable afterStep = () -> {};
 
@@ -46,6 +55,19 @@ final class PublishedSnapshots implements StepObserver {
     afterStep = listener;
   }
 
+  /**
+   * Shows a durable snapshot before the raft loop knows it, because its caller is answered without
+   * that loop. Called on the snapshot loop.
+   */
+  void announce(SnapshotMeta meta) {
+    announced.set(meta);
+  }
+
+  /** Notes that the current step has passed an announced snapshot to {@link Snapshots#taken}. */
+  void arrived(SnapshotMeta meta) {
+    arrived = meta;
+  }
+
   @Override
   public void stepped(RaftCore core, Object input, Effects effects) {
     SortedMap<String, Sending> now = snapshots.sending();
@@ -56,6 +78,10 @@ final class PublishedSnapshots implements StepObserver {
     }
     refusals = snapshots.refusals();
     latest = snapshots.latest();
+    if (arrived != null) {
+      announced.compareAndSet(arrived, null);
+      arrived = null;
+    }
     afterStep.run();
     for (StepObserver observer : next) {
       observer.stepped(core, input, effects);
@@ -72,7 +98,11 @@ final class PublishedSnapshots implements StepObserver {
   }
 
   Optional<SnapshotMeta> latest() {
-    return latest;
+    SnapshotMeta own = announced.get(); // first, because a step clears it after it has set latest
+    Optional<SnapshotMeta> known = latest;
+    boolean ownIsNewest =
+        own != null && own.getIndex() >= known.map(SnapshotMeta::getIndex).orElse(0L);
+    return ownIsNewest ? Optional.ofNullable(own) : known;
   }
 
   /**
@@ -80,7 +110,7 @@ final class PublishedSnapshots implements StepObserver {
    * snapshot.
    */
   void addTo(Map<String, String> stats) {
-    Optional<SnapshotMeta> newest = latest;
+    Optional<SnapshotMeta> newest = latest();
     long index = newest.map(SnapshotMeta::getIndex).orElse(0L);
     long term = newest.map(SnapshotMeta::getTerm).orElse(0L);
     stats.put("last_snapshot_index", Long.toString(index));

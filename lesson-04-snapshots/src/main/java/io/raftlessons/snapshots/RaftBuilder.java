@@ -116,6 +116,7 @@ public final class RaftBuilder {
   /**
    * Lets the server use another transport, or one with other settings. {@link #open} starts a
    * {@link NetworkTransport} that does not listen yet, and closes the transport if the start fails.
+   * The end of the server closes it too, so pass a new transport before each further start.
    */
   public RaftBuilder transport(Transport transport) {
     transports = () -> transport;

@@ -189,8 +189,13 @@ final class RaftWiring {
     EventLoop loop = host.loop("snapshot");
     SnapshotIo snapshotIo = new SnapshotIo(loop, snapshots, replica, snapshotPart, published);
     SnapshotTaker taker =
-        new SnapshotTaker(host, snapshots, snapshotConfig, replica, snapshotPart, stored.log());
-    published.afterStep(taker::measureLog);
+        new SnapshotTaker(
+            host, snapshots, snapshotConfig, replica, snapshotPart, published, stored.log());
+    published.afterStep(
+        () -> {
+          taker.measureLog();
+          snapshotIo.removeOvertakenTransfer();
+        });
     RestoreIo.connect(loop, snapshots, replica, taker);
 
     RestoreCalls calls = new RestoreCalls(host, replica, protocol.restores(), snapshots);

@@ -4,8 +4,8 @@ import io.raftlessons.core.Effect;
 import io.raftlessons.replication.RaftException;
 
 /**
- * The effects of restoring a snapshot that a user has supplied. {@link RestoreCalls} acts on all of
- * them: it reads the caller's stream, and completes the caller's future.
+ * The effects of restoring a snapshot that a user has supplied. {@link RestoreCalls} reads the
+ * caller's stream and completes the caller's future. {@link RestoreIo} acts on {@link PartsEnded}.
  */
 sealed interface RestoreEffect extends Effect {
   /**
@@ -15,7 +15,13 @@ sealed interface RestoreEffect extends Effect {
   record ReadPart(long requestId, int bytes) implements RestoreEffect {}
 
   /** Reports that the group has the state of the snapshot from {@code index} on. */
-  record RestoreDone(long requestId, long index) implements RestoreEffect {}
+  record RestoreDone(long requestId, long index) implements RestoreEffect, Effect.Answer {}
 
-  record RestoreFailed(long requestId, RaftException why) implements RestoreEffect {}
+  record RestoreFailed(long requestId, RaftException why) implements RestoreEffect, Effect.Answer {}
+
+  /**
+   * Reports that the state machine has moved past a part, and not by another part. If the restore
+   * of that part is unfinished, no leader can continue it.
+   */
+  record PartsEnded(long lastPartIndex) implements RestoreEffect {}
 }

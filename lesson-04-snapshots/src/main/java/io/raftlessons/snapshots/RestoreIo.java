@@ -1,7 +1,9 @@
 package io.raftlessons.snapshots;
 
+import io.raftlessons.replication.MachineRestore;
 import io.raftlessons.replication.Replica;
 import io.raftlessons.runtime.EventLoop;
+import io.raftlessons.snapshots.RestoreEffect.PartsEnded;
 import io.raftlessons.wire.Entry;
 import io.raftlessons.wire.RestorePart;
 import io.raftlessons.wire.SnapshotMeta;
@@ -24,6 +26,9 @@ final class RestoreIo {
   private final SnapshotTaker taker;
   private @Nullable SnapshotSink sink;
 
+  /** The log index of the last part that this loop has got; 0 if there was none. */
+  private long lastPartIndex;
+
   /**
    * Lets the replica pass each committed part to this loop. Call this before the replica starts.
    */
@@ -39,7 +44,15 @@ final class RestoreIo {
 
   private void listenOn(EventLoop loop) {
     replica.onRestorePart(entry -> loop.execute(() -> keep(entry)));
+    replica.on(PartsEnded.class, ended -> loop.execute(() -> removeUnfinished(ended)));
     replica.onStop(why -> loop.execute(this::cancel));
+  }
+
+  private void removeUnfinished(PartsEnded ended) {
+    // The apply loop may be ahead of the raft loop, and have begun the next restore.
+    if (ended.lastPartIndex() == lastPartIndex) {
+      cancel();
+    }
   }
 
   /**
@@ -47,6 +60,7 @@ final class RestoreIo {
    * still has all parts, and the server tries again after a restart.
    */
   private void keep(Entry entry) {
+    lastPartIndex = entry.getIndex();
     try {
       RestorePart part = RestorePart.parseFrom(entry.getData());
       SnapshotSink to = sinkFor(entry, part);
@@ -86,8 +100,9 @@ final class RestoreIo {
           "entry " + last.getIndex() + " cannot be the last part of " + meta);
     }
     SnapshotSource source = store.open(meta.getId());
-    replica.restoreParts(SnapshotIo.restoreFrom(source, source.stream(), replica));
-    taker.published(meta);
+    MachineRestore state = SnapshotIo.restoreFrom(source, source.stream(), replica);
+    taker.published(meta); // first, so that the snapshot is the latest when the caller is answered
+    replica.restoreParts(state);
   }
 
   private void cancel() {

@@ -10,6 +10,7 @@ import io.raftlessons.replication.Proposal;
 import io.raftlessons.replication.RaftException;
 import io.raftlessons.replication.RaftLog;
 import io.raftlessons.replication.Replication;
+import io.raftlessons.snapshots.RestoreEffect.PartsEnded;
 import io.raftlessons.snapshots.RestoreEffect.ReadPart;
 import io.raftlessons.snapshots.RestoreEffect.RestoreDone;
 import io.raftlessons.snapshots.RestoreEffect.RestoreFailed;
@@ -95,6 +96,9 @@ final class Restores implements Part, LogListener {
   /** The last index that {@link #appended} or {@link #truncated} has reported. */
   private long heardOf;
 
+  /** The index of the last applied entry if that entry is a part, else 0. */
+  private long appliedPart;
+
   /**
    * @param partBytes how many bytes of content one log entry may have
    */
@@ -120,6 +124,14 @@ final class Restores implements Part, LogListener {
   @Override
   public void truncated(Step step, long from) {
     heardOf = from - 1;
+  }
+
+  @Override
+  public void entriesApplied(Step step, List<Entry> entries, List<byte[]> results) {
+    Entry last = entries.get(entries.size() - 1);
+    if (last.getType() == Entry.Type.RESTORE) {
+      appliedPart = last.getIndex();
+    }
   }
 
   @Override
@@ -206,6 +218,11 @@ final class Restores implements Part, LogListener {
 
   @Override
   public void endOfStep(Step step) {
+    if (appliedPart > 0 && replication.lastApplied() > appliedPart) {
+      // Until now, a new leader could have committed the missing parts from its log.
+      step.emit(new PartsEnded(appliedPart));
+      appliedPart = 0;
+    }
     if (waiting != null) {
       beginIfSettled(step, waiting);
     }

@@ -1,6 +1,8 @@
 package io.raftlessons.snapshots;
 
 import com.google.protobuf.ByteString;
+import io.raftlessons.core.Effect;
+import io.raftlessons.core.Step;
 import io.raftlessons.replication.LogStart;
 import io.raftlessons.replication.MachineGuard;
 import io.raftlessons.replication.MachineRestore;
@@ -59,6 +61,10 @@ final class SnapshotIo {
   /** A complete snapshot from the leader, open so that the state machine can restore it. */
   private record Received(SnapshotMeta meta, SnapshotSource source, InputStream content) {}
 
+  /** Follows the effects with which {@link Snapshots} has answered the last chunk of a snapshot. */
+  private record Decided(SnapshotMeta meta) implements Effect {}
+
+  private final EventLoop loop;
   private final SnapshotStore store;
   private final Replica replica;
   private final Snapshots snapshots;
@@ -71,6 +77,12 @@ final class SnapshotIo {
    */
   private @Nullable Received received;
 
+  /** The last index of the snapshot that is partly stored; 0 if none is. Used on the raft loop. */
+  private long partialIndex;
+
+  /** The commit index after the previous step. Used on the raft loop. */
+  private long commitIndex;
+
   private final FailureStreak readFailures = new FailureStreak("read a snapshot for a follower");
   private final FailureStreak storeFailures = new FailureStreak("store the leader's snapshot");
 
@@ -80,12 +92,14 @@ final class SnapshotIo {
       Replica replica,
       Snapshots snapshots,
       PublishedSnapshots published) {
+    this.loop = loop;
     this.store = store;
     this.replica = replica;
     this.snapshots = snapshots;
     replica.on(LoadChunk.class, load -> loop.execute(() -> load(load)));
-    replica.onCommittedData(StoreChunk.class, chunk -> loop.execute(() -> store(chunk)));
+    replica.onCommittedData(StoreChunk.class, this::storeSoon);
     replica.onCommittedData(Restore.class, restore -> loop.execute(() -> restore(restore.meta())));
+    replica.onCommittedData(Decided.class, decided -> loop.execute(() -> closeIfUnused(decided)));
     // A snapshot stays open while it is sent: the store may delete it, and chunks may get lost.
     published.onEnded(peer -> loop.execute(() -> closeReading(peer)));
     replica.onStop(why -> loop.execute(this::close));
@@ -122,11 +136,30 @@ final class SnapshotIo {
     }
   }
 
-  private static void close(SnapshotSource source) {
+  /** Closes a snapshot, and only logs a failure. */
+  static void close(SnapshotSource source) {
     try {
       source.close();
     } catch (Throwable e) {
       LOG.warn("cannot close a snapshot", e);
+    }
+  }
+
+  private void storeSoon(StoreChunk chunk) {
+    partialIndex = chunk.last() ? 0 : chunk.meta().getIndex();
+    loop.execute(() -> store(chunk));
+  }
+
+  /**
+   * Removes a partly stored snapshot when the commit index reaches its last index. Before that, any
+   * leader may continue the transfer. Called on the raft loop after every step.
+   */
+  void removeOvertakenTransfer() {
+    long before = commitIndex;
+    commitIndex = replica.indexes().commitIndex();
+    if (commitIndex > before && partialIndex > 0 && commitIndex >= partialIndex) {
+      partialIndex = 0;
+      loop.execute(this::cancel);
     }
   }
 
@@ -141,11 +174,25 @@ final class SnapshotIo {
         received = open(chunk.meta());
         storeFailures.succeeded();
       }
-      replica.answer(step -> snapshots.chunkStored(step, chunk));
+      replica.answer(step -> stored(step, chunk));
     } catch (Throwable e) {
       cancel();
       replica.answer(step -> snapshots.storeFailed(step, chunk));
       storeFailures.failed(e);
+    }
+  }
+
+  private void stored(Step step, StoreChunk chunk) {
+    snapshots.chunkStored(step, chunk);
+    if (chunk.last()) {
+      step.emit(new Decided(chunk.meta()));
+    }
+  }
+
+  /** Closes a complete snapshot that no restore has taken, because the log has caught up. */
+  private void closeIfUnused(Decided decided) {
+    if (received != null && received.meta().equals(decided.meta())) {
+      closeReceived();
     }
   }
 

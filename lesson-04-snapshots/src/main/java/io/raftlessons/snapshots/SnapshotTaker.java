@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
@@ -56,6 +57,7 @@ final class SnapshotTaker {
   private volatile SnapshotConfig config;
   private final Replica replica;
   private final Snapshots snapshots;
+  private final PublishedSnapshots published;
 
   /** The log. Used only on the raft loop. */
   private final RaftLog log;
@@ -91,6 +93,7 @@ final class SnapshotTaker {
       SnapshotConfig config,
       Replica replica,
       Snapshots snapshots,
+      PublishedSnapshots published,
       RaftLog log) {
     raft = host.loop("raft");
     // Failures of the machine and the store are handled. Any other error may lose a task between
@@ -103,6 +106,7 @@ final class SnapshotTaker {
     this.config = config;
     this.replica = replica;
     this.snapshots = snapshots;
+    this.published = published;
     this.log = log;
     lastIndex = log.snapshotIndex();
     replica.on(TakeAnother.class, another -> loop.execute(this::takeIfIdle));
@@ -223,12 +227,12 @@ final class SnapshotTaker {
 
   /** Returns the snapshots in the store. May be called on any thread. */
   CompletableFuture<List<SnapshotMeta>> list() {
-    return ask(store::list);
+    return ask(store::list, list -> {});
   }
 
   /** Opens a snapshot in the store. May be called on any thread. */
   CompletableFuture<SnapshotSource> open(String id) {
-    return ask(() -> store.open(id));
+    return ask(() -> store.open(id), SnapshotIo::close);
   }
 
   /**
@@ -243,13 +247,21 @@ final class SnapshotTaker {
     T of() throws IOException;
   }
 
-  private <T> CompletableFuture<T> ask(Question<T> question) {
+  /**
+   * @param discard releases an answer that no caller gets, because the future is complete already
+   */
+  private <T> CompletableFuture<T> ask(Question<T> question, Consumer<T> discard) {
     CompletableFuture<T> future = untilClosed();
     loop.execute(
         () -> {
           try {
             T answer = question.of();
-            callbacks.execute(() -> future.complete(answer));
+            callbacks.execute(
+                () -> {
+                  if (!future.complete(answer)) {
+                    discard.accept(answer);
+                  }
+                });
           } catch (Throwable e) {
             callbacks.execute(() -> future.completeExceptionally(e));
           }
@@ -315,12 +327,14 @@ final class SnapshotTaker {
    * Notes that a snapshot of this server's state machine is durable. Called on the snapshot loop.
    */
   void published(SnapshotMeta meta) {
+    published.announce(meta);
     lastIndex = meta.getIndex();
     long sinceOldest = lastIndex - mayCutTo();
     replica.answer(
         step -> {
           long trailing = Math.max(LogGrowth.trailing(config, log, meta), sinceOldest);
           snapshots.taken(step, meta, trailing);
+          published.arrived(meta);
         });
   }
 

@@ -166,7 +166,9 @@ class RaftTest {
     group.kill(follower);
     group.write(21, 25);
     group.start(follower);
-    assertThat(group.raft(follower).indexes().commitIndex()).isZero(); // no event loop has run yet
+    assertThat(group.raft(follower).indexes().commitIndex())
+        .as("commit index before any event loop has run")
+        .isEqualTo(group.raft(follower).latestSnapshot().orElseThrow().getIndex());
     group.run(1_000);
     assertThat(group.text(follower)).isEqualTo(group.text(group.leader().id()));
     assertThat(group.chunks).as("chunks sent to a server that has its own snapshot").isZero();

@@ -29,6 +29,14 @@ public interface EventLoop {
   }
 
   /**
+   * Runs a task that may never return, in the same order as {@link #execute}. Closing the loop does
+   * not wait for such a task, so the task must use nothing that is closed after the loop.
+   */
+  default void executeUnawaited(Runnable task) {
+    execute(task);
+  }
+
+  /**
    * Runs the task on this loop once, after at least {@code delayNanos}.
    *
    * @param delayNanos nanoseconds; zero or less means as soon as possible

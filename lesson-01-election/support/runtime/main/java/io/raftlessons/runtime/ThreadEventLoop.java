@@ -68,6 +68,9 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
   /** Whether the last task has ended. After that the {@link #whenClosed} tasks run at once. */
   private volatile boolean ended;
 
+  /** Whether a task of {@link #executeUnawaited} is running. */
+  private volatile boolean unawaited;
+
   /** Creates a loop that logs exceptions of its tasks. */
   public ThreadEventLoop(String name) {
     this(name, new Parking());
@@ -101,6 +104,21 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
   @Override
   public void execute(Runnable task) {
     offer(task);
+  }
+
+  @Override
+  public void executeUnawaited(Runnable task) {
+    execute(
+        () -> {
+          unawaited = true; // first, so that a close either sees this flag or prevents the task
+          try {
+            if (!closed) {
+              task.run();
+            }
+          } finally {
+            unawaited = false;
+          }
+        });
   }
 
   /** Posts a task. Returns false if the loop is closed. */
@@ -155,13 +173,16 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
 
   /**
    * Lets the running task finish and drops all others. Waits at most 5 seconds for that task, or
-   * not at all if called on the loop itself. Idempotent.
+   * not at all if called on the loop itself or if the task is {@linkplain #executeUnawaited
+   * unawaited}. Idempotent.
    */
   @Override
   public void close() {
     closed = true;
     wake();
-    awaitEnd(CLOSE_WAIT_MILLIS);
+    if (!unawaited) {
+      awaitEnd(CLOSE_WAIT_MILLIS);
+    }
   }
 
   /** Waits for the end of the thread, unless that thread is the caller. */

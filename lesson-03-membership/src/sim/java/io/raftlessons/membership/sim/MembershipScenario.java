@@ -98,6 +98,7 @@ public final class MembershipScenario implements Scenario {
   private final String name;
   private final SimGroup.Factory groups;
   private final Copied copied;
+  private final boolean checksTransfers;
 
   /** Creates the simulation with the reference parts or with those of a student. */
   public MembershipScenario(
@@ -128,25 +129,35 @@ public final class MembershipScenario implements Scenario {
 
   /** Creates the same simulation with the servers of a later lesson. */
   public MembershipScenario(String name, SimGroup.Factory groups) {
-    this(name, groups, Copied.NOTHING);
+    this(name, groups, Copied.NOTHING, false);
   }
 
-  private MembershipScenario(String name, SimGroup.Factory groups, Copied copied) {
+  private MembershipScenario(
+      String name, SimGroup.Factory groups, Copied copied, boolean checksTransfers) {
     this.name = name;
     this.groups = groups;
     this.copied = copied;
+    this.checksTransfers = checksTransfers;
+  }
+
+  /**
+   * Returns a simulation with the same runs, which also checks the results of leadership transfers.
+   * The graded seeds leave this check out, because no exercise decides these results.
+   */
+  public MembershipScenario withTransferResults() {
+    return new MembershipScenario(name, groups, copied, true);
   }
 
   /** Returns the same simulation with copies of members' disks; see {@link CopiedDisks}. */
   public MembershipScenario withCopiedDisks() {
-    return new MembershipScenario(name + "-copies", groups, Copied.DISKS);
+    return new MembershipScenario(name + "-copies", groups, Copied.DISKS, checksTransfers);
   }
 
   /**
    * Returns the same simulation with new machines that have members' ids; see {@link CopiedIds}.
    */
   public MembershipScenario withCopiedIds() {
-    return new MembershipScenario(name + "-copied-ids", groups, Copied.IDS);
+    return new MembershipScenario(name + "-copied-ids", groups, Copied.IDS, checksTransfers);
   }
 
   @Override
@@ -217,6 +228,11 @@ public final class MembershipScenario implements Scenario {
           new LeaseChecks(world.reach(), world::now, id -> checks.voters(id), DRIFT);
       all.addAll(
           List.of(new ElectionChecks(world.reach()), logs, checks, leaseChecks, answers, this));
+      if (checksTransfers) {
+        all.add(
+            new TransferResultsCheck(
+                id -> !MembershipChecks.voters(committed.latest()).contains(id)));
+      }
       SimGroup.Setting setting =
           new SimGroup.Setting(
               world,

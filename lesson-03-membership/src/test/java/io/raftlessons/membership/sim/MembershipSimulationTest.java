@@ -19,13 +19,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the simulation of lesson 3. */
 public class MembershipSimulationTest extends SimulationSuite {
+  /** Whether {@link #gradedSeeds} is running. */
+  private boolean grading;
+
   @Override
   protected Scenario scenario() {
-    return new MembershipScenario(
-        ElectionParts.ELECTION,
-        ReplicationParts.REPLICATION,
-        MembershipParts.READS,
-        MembershipParts.MEMBERSHIP);
+    MembershipScenario graded =
+        new MembershipScenario(
+            ElectionParts.ELECTION,
+            ReplicationParts.REPLICATION,
+            MembershipParts.READS,
+            MembershipParts.MEMBERSHIP);
+    return grading ? graded : graded.withTransferResults();
   }
 
   /**
@@ -54,7 +59,12 @@ public class MembershipSimulationTest extends SimulationSuite {
   @Bugs("M02")
   @Test
   void gradedSeeds(TestReporter reporter) {
-    grade(reporter, 40);
+    grading = true;
+    try {
+      grade(reporter, 40);
+    } finally {
+      grading = false;
+    }
   }
 
   @Override
@@ -121,6 +131,7 @@ public class MembershipSimulationTest extends SimulationSuite {
         "member has another disk than before",
         "transfer done",
         "transfer failed: TIMEOUT",
+        "transfer failed: LEADERSHIP_LOST",
         "transfer failed: INVALID",
         "transfer failed: TransferInProgress",
         "fault: late TimeoutNow",
