@@ -6,7 +6,6 @@ import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -19,9 +18,6 @@ import org.jspecify.annotations.Nullable;
  * first, unless the oldest one has clearly outlasted all clients that have left. Thread-safe.
  */
 public final class Handshakes {
-  /** The pause between two new clients after which a crowd counts as gone. */
-  private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
-
   private record NewClient(ClientHello hello, long since) {}
 
   private final Executor executor;
@@ -35,9 +31,6 @@ public final class Handshakes {
   private final Queue<TimedConnection> begun = new ArrayDeque<>();
 
   private long arrivals;
-
-  /** When the latest new client was queued, in nanoseconds; unused without {@link #arrivals}. */
-  private long lastArrival;
 
   /** Number of tasks that the executor runs or has queued; at most {@link #maxThreads}. */
   private int tasks;
@@ -70,19 +63,12 @@ public final class Handshakes {
     return newClients.size();
   }
 
-  /** Returns whether new clients wait for their handshakes, or keep arriving. */
-  synchronized boolean hasNewClients() {
-    return !newClients.isEmpty()
-        || (arrivals > 0 && nanoTime.getAsLong() - lastArrival < PAUSE_NANOS);
-  }
-
   private synchronized ClientHello addNew(TimedConnection connection) {
     if (newClients.isEmpty()) {
       patienceNanos = 0;
     }
     long number = arrivals++;
     long since = nanoTime.getAsLong();
-    lastArrival = since;
     ClientHello hello = new ClientHello(connection, () -> clientHasLeft(number, since));
     newClients.put(number, new NewClient(hello, since));
     return hello;

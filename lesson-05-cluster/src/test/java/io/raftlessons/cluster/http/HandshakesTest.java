@@ -176,10 +176,9 @@ class HandshakesTest {
       assertThat(ask(connected)).startsWith(OK).doesNotContain("Connection: close");
       assertNextIs(newcomer);
     }
-    assertThat(ask(connected)).startsWith(OK).doesNotContain("Connection: close");
-
-    now.addAndGet(MINUTE.toNanos());
-    assertThat(ask(connected)).as("stalled handshakes are no crowd").contains("Connection: close");
+    assertThat(ask(connected))
+        .as("handshakes that wait for their clients are no crowd")
+        .contains("Connection: close");
   }
 
   @Test
