@@ -180,11 +180,7 @@ public abstract class AbstractMembership implements Membership, PeerListener {
       configurationChanged(step);
     }
     changes.committed(step, commitIndex);
-    boolean led = step.role() == Role.LEADER;
     leaveIfRemoved(step);
-    if (led && step.role() != Role.LEADER) {
-      transfer.leaderLeaves();
-    }
   }
 
   @Override
@@ -226,6 +222,9 @@ public abstract class AbstractMembership implements Membership, PeerListener {
   }
 
   private void answerTransfer(Step step) {
+    if (!history.votes(step.self()) && history.committedIndex() == history.latestIndex()) {
+      transfer.leaderLeaves();
+    }
     if (transfer.hasSucceeded(step.currentTerm())) {
       step.emit(new TransferDone(transfer.requestId()));
     } else {
