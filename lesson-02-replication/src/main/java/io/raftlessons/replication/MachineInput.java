@@ -1,7 +1,6 @@
 package io.raftlessons.replication;
 
 import java.io.BufferedInputStream;
-import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -14,13 +13,11 @@ import java.io.UncheckedIOException;
  * <p>Reads and skips do not stop at the end of the buffer, because programs that have only seen a
  * file's stream may ignore the returned count.
  */
-final class MachineInput extends FilterInputStream {
-  private final InputStream content;
+final class MachineInput extends BufferedInputStream {
   private final StreamFailure failure;
 
   MachineInput(InputStream content, StreamFailure failure) {
-    super(new BufferedInputStream(content));
-    this.content = content;
+    super(content);
     this.failure = failure;
   }
 
@@ -49,29 +46,34 @@ final class MachineInput extends FilterInputStream {
 
   @Override
   public int read() {
-    return (int) guarded(in::read);
+    // A DataInputStream reads single bytes, and the guard and the lock would dominate its time.
+    return pos < count && failure.isUsable() ? buf[pos++] & 0xff : (int) guarded(super::read);
   }
 
   @Override
   public int read(byte[] bytes, int from, int length) {
-    int count = (int) guarded(() -> in.readNBytes(bytes, from, length));
-    return count == 0 && length > 0 ? -1 : count;
+    int first = (int) guarded(() -> super.read(bytes, from, length));
+    if (first < 0 || first == length) {
+      return first;
+    }
+    return first
+        + (int) Math.max(0, guarded(() -> super.read(bytes, from + first, length - first)));
   }
 
   @Override
-  public long skip(long count) {
-    long buffered = guarded(() -> in.skip(count));
-    return buffered + guarded(() -> in.skip(count - buffered));
+  public long skip(long length) {
+    long buffered = guarded(() -> super.skip(length));
+    return buffered + guarded(() -> super.skip(length - buffered));
   }
 
   @Override
   public int available() {
-    return (int) guarded(in::available);
+    return (int) guarded(super::available);
   }
 
   /** Leaves the buffer open, because the streams of our stores can be read after a close. */
   @Override
   public void close() throws IOException {
-    content.close();
+    in.close();
   }
 }

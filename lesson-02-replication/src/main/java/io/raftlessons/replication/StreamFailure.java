@@ -23,6 +23,10 @@ final class StreamFailure {
     }
   }
 
+  boolean isUsable() {
+    return first == null && !isShutDown.getAsBoolean();
+  }
+
   /** Throws an exception if the stream has failed, or if the server was shut down. */
   void requireUsable() throws IOException {
     rethrow();
