@@ -48,8 +48,7 @@ final class MisbehavingMachinesRun implements Scenario.Run {
   private final SimStores stores;
   private final SnapshotConfig bounds;
 
-  /** The probability that a machine throws at a command or in a restore. */
-  private final double throwProbability;
+  private final boolean machinesThrow;
 
   /** The probability that a snapshot's stream fails. */
   private final double readProbability;
@@ -58,6 +57,9 @@ final class MisbehavingMachinesRun implements Scenario.Run {
 
   /** The latest start of each server. */
   private final Map<String, SimHost> hosts = new TreeMap<>();
+
+  /** When the latest stall of a server's machine ends, until the machine's next call. */
+  private final Map<String, Long> stallEnds = new TreeMap<>();
 
   private final Map<String, Server> servers = new TreeMap<>();
   private final Set<String> acknowledged = new TreeSet<>();
@@ -71,7 +73,7 @@ final class MisbehavingMachinesRun implements Scenario.Run {
     bounds = new SnapshotConfig(random.between(1, 40), interval, random.nextInt(5), 256, 1L << 40);
     // Some runs have only one kind of mishap, so that the other kind cannot hide its effect.
     int kinds = random.nextInt(3);
-    throwProbability = kinds == 0 ? 0 : 0.01;
+    machinesThrow = kinds != 0;
     readProbability = kinds == 1 ? 0 : 0.3;
     world = new SimWorld(seed, List.of("n1", "n2", "n3"), this::start, List.of());
     world.mayStop(this::mayStop);
@@ -148,20 +150,34 @@ final class MisbehavingMachinesRun implements Scenario.Run {
 
   private void mishap(String id, String machine) {
     // A server has no apply loop while it restores the snapshot at its start.
-    if (faulty && servers.containsKey(id) && random.chance(0.02)) {
+    if (!faulty || !servers.containsKey(id)) {
+      return;
+    }
+    // An exception can do the most harm after a stall, when further batches wait behind it.
+    boolean followsStall = stallEnds.getOrDefault(id, Long.MAX_VALUE) <= world.now();
+    if (followsStall) {
+      stallEnds.remove(id);
+    }
+    if (machinesThrow && random.chance(followsStall ? 0.5 : 0.005)) {
+      throw Undeclared.raise(anyException(machine));
+    }
+    if (random.chance(0.02)) {
+      long nanos = random.between(50, 1_000) * MILLI;
+      hosts.get(id).busy("apply", nanos);
+      stallEnds.put(id, world.now() + nanos);
       world.reach().count("machine stalled");
-      hosts.get(id).busy("apply", random.between(50, 1_000) * MILLI);
     }
-    if (faulty && servers.containsKey(id) && random.chance(throwProbability)) {
-      List<Throwable> kinds =
-          List.of(
-              new TimeoutException(INJECTED),
-              new IllegalStateException(INJECTED),
-              new StackOverflowError(INJECTED));
-      Throwable thrown = kinds.get(random.nextInt(kinds.size()));
-      world.reach().count(machine + " threw " + thrown.getClass().getSimpleName());
-      throw Undeclared.raise(thrown);
-    }
+  }
+
+  private Throwable anyException(String machine) {
+    List<Throwable> kinds =
+        List.of(
+            new TimeoutException(INJECTED),
+            new IllegalStateException(INJECTED),
+            new StackOverflowError(INJECTED));
+    Throwable thrown = kinds.get(random.nextInt(kinds.size()));
+    world.reach().count(machine + " threw " + thrown.getClass().getSimpleName());
+    return thrown;
   }
 
   private boolean mayStop(String id, Throwable cause) {
