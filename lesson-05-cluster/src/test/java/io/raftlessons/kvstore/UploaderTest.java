@@ -5,29 +5,41 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.emptypage.archive.Archive;
 import io.raftlessons.emptypage.snapshots.SnapshotServer;
+import io.raftlessons.runtime.Undeclared;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
 class UploaderTest {
   @Test
   void errorOfAnArchiveIsReportedAndTheUploadIsRepeated() {
+    assertThatUploadSurvives(new StackOverflowError());
+  }
+
+  @Test
+  void checkedExceptionOfAnArchiveIsReportedAndTheUploadIsRepeated() {
+    assertThatUploadSurvives(new TimeoutException());
+  }
+
+  private static void assertThatUploadSurvives(Throwable thrown) {
     ByteArrayOutputStream errors = new ByteArrayOutputStream();
-    Uploader uploader = new Uploader(new BrokenArchive(), new PrintStream(errors, true, UTF_8));
+    Uploader uploader =
+        new Uploader(new BrokenArchive(thrown), new PrintStream(errors, true, UTF_8));
     uploader.offer(new SnapshotServer.Snapshot(5, 1, Set.of(0, 1, 2), "state"));
     uploader.publishNewest();
     uploader.publishNewest();
     assertThat(errors.toString(UTF_8).lines())
         .hasSize(2)
-        .allMatch(line -> line.contains("StackOverflowError"));
+        .allMatch(line -> line.contains(thrown.toString()));
   }
 
-  private static final class BrokenArchive implements Archive {
+  private record BrokenArchive(Throwable thrown) implements Archive {
     @Override
     public void publish(Snapshot snapshot) {
-      throw new StackOverflowError();
+      throw Undeclared.raise(thrown);
     }
 
     @Override
