@@ -425,14 +425,33 @@ class ElectionTest {
     @Rule("CAN-2")
     @Bugs({"E10", "E12", "E28", "E28-half"})
     @ParameterizedTest(name = "a group of {0} needs {1} more votes")
-    @CsvSource({"1, 0", "2, 1", "3, 1", "4, 2", "5, 2", "6, 3", "7, 3"})
-    void majorityOfVotesMakesALeader(int servers, int needed) {
+    @CsvSource({
+      "1, 0, true",
+      "2, 1, true",
+      "3, 1, true",
+      "4, 2, true",
+      "5, 2, true",
+      "6, 3, true",
+      "7, 3, true",
+      "3, 2, false",
+      "4, 3, false",
+      "2, 2, false",
+      "1, 1, false"
+    })
+    void majorityOfVotesMakesALeader(int servers, int needed, boolean candidateVotes) {
       List<String> tooCautious = new ArrayList<>();
-      assertMajority(group(servers).start(), servers, needed, "all members vote", tooCautious);
-      assertMajority(
-          group(servers).nonvoter("n1").start(), servers, needed, "n1 is a non-voter", tooCautious);
-      for (Loss loss : Loss.values()) {
-        assertMajorityWithoutOwnVote(servers, needed + 1, loss, tooCautious);
+      if (candidateVotes) {
+        assertMajority(group(servers).start(), servers, needed, "all members vote", tooCautious);
+        assertMajority(
+            group(servers).nonvoter("n1").start(),
+            servers,
+            needed,
+            "n1 is a non-voter",
+            tooCautious);
+      } else {
+        for (Loss loss : Loss.values()) {
+          assertMajorityWithoutOwnVote(servers, needed, loss, tooCautious);
+        }
       }
       HarmlessFailure.throwFirstOf(tooCautious);
     }
@@ -446,7 +465,10 @@ class ElectionTest {
       server.persist();
       for (int votes = 0; votes < majority; votes++) {
         expect(
-            situation + "s1 has voted for itself, and so have " + votes + " of the voters.",
+            situation
+                + "s1 has voted for itself, and has the votes of "
+                + votes
+                + " of the voters.",
             "The role of s1",
             server.core.role(),
             Role.CANDIDATE);
