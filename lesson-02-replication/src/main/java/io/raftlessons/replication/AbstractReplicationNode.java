@@ -139,7 +139,7 @@ public abstract class AbstractReplicationNode {
   /**
    * Runs a query on the state machine as a linearizable read, like {@link #readIndex()}. The query
    * runs on the apply loop, and never while the machine applies commands. It must not change the
-   * state.
+   * state. If the caller has cancelled or completed the future by then, the query does not run.
    *
    * @return the result of the query. The future fails with a {@link RaftException}, or with the
    *     exception that the query threw
