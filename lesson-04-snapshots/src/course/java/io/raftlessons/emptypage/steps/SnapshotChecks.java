@@ -361,16 +361,13 @@ public final class SnapshotChecks implements ChapterChecks {
   private void deletesALogThatEndsWithTheSnapshot(Scene scene) {
     ScriptedServer s0 = startWithEntries(scene, A2, B2);
     Snapshot ofWholeLog = new Snapshot(6, 2, voters(0, 1, 3), "state 6");
+    String expected = "The log of s0 ends with 6:2, so s0 keeps no entry (followers, rule 3).";
     s0.receive(1, new InstallSnapshot(2, ofWholeLog));
     // A follower may also take the snapshot as proof of a commit, and apply its own entries.
     if (s0.outside().snapshot().equals(ofWholeLog)) {
-      expectDisk(
-          scene,
-          s0,
-          ofWholeLog,
-          List.of(),
-          "The log of s0 ends with 6:2, so s0 keeps no entry (followers, rule 3).");
+      expectDisk(scene, s0, ofWholeLog, List.of(), expected);
     }
+    scene.endWith(expected);
   }
 
   private void bringsAnEmptyFollowerUpToDate(Scene scene) {
