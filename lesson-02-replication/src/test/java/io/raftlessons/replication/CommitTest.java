@@ -263,6 +263,7 @@ class CommitTest {
     assertCommitsWithDisks(2, "s3", List.of(4, 2, 4));
     assertCommitsWithDisks(2, "s4", List.of(4, 1, 2, 4));
     assertCommitsWithoutOwnVote(2, List.of(4, 2));
+    assertCommitsWithoutOwnVote(3, List.of(1, 3));
     assertCommitsWithoutOwnVote(1, List.of(4, 1, 3));
     assertCommitsWithoutOwnVote(2, List.of(4, 1, 3, 2));
     HarmlessFailure.throwFirstOf(tooCautious);
