@@ -14,6 +14,11 @@ class MergeLimitTest {
 
   private final MergeLimit limit = new MergeLimit(TARGET);
 
+  /** The limit tries one command more than fits, in order to notice a change of the costs. */
+  private static boolean isAboutTheTarget(long nanos) {
+    return nanos <= TARGET + 5 * MILLI;
+  }
+
   /** Applies waiting batches of one size, and returns the time of each call. */
   private List<Long> calls(int commands, int batchSize, long nanosPerCall, long nanosPerCommand) {
     List<Long> times = new ArrayList<>();
@@ -35,19 +40,33 @@ class MergeLimitTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 5_000})
   void callsOfAMachineWithACostPerCommandFitIntoTheTarget(int batchSize) {
-    calls(1, 1, 0, 5 * MILLI);
-    assertThat(calls(10_000, batchSize, 0, 5 * MILLI)).allMatch(nanos -> nanos <= TARGET);
+    calls(3, 1, 0, 5 * MILLI);
+    assertThat(calls(10_000, batchSize, 0, 5 * MILLI)).allMatch(MergeLimitTest::isAboutTheTarget);
   }
 
   @Test
   void oneQuickCommandDoesNotMergeManySlowOnes() {
     calls(1, 1, 0, 1_000);
-    assertThat(calls(10_000, 1, 0, 5 * MILLI)).allMatch(nanos -> nanos <= TARGET);
+    assertThat(calls(10_000, 1, 0, 5 * MILLI)).allMatch(MergeLimitTest::isAboutTheTarget);
   }
 
   @Test
-  void machineWhoseFixedCostHasGrownBeyondTheTargetGetsLargeBatchesAgain() {
+  void longFirstCallDoesNotCountAsAFixedCost() {
+    calls(700, 700, 0, 5 * MILLI);
+    assertThat(calls(10_000, 1, 0, 5 * MILLI)).allMatch(MergeLimitTest::isAboutTheTarget);
+  }
+
+  @Test
+  void batchOfAMachineWithAFixedCostStaysWhole() {
+    calls(1, 1, 125 * MILLI, 0);
+    assertThat(calls(6_000, 3_000, 125 * MILLI, 0)).hasSize(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {80, 125, 149, 151, 175, 1_000})
+  void machineWhoseFixedCostHasGrownGetsLargeBatchesAgain(long millisPerCall) {
     calls(100, 1, MILLI, 0);
-    assertThat(calls(100_000, 1, 1_000 * MILLI, 0)).hasSizeLessThan(30);
+    calls(1, 1, millisPerCall * MILLI, 0);
+    assertThat(calls(100_000, 1, millisPerCall * MILLI, 0)).hasSizeLessThan(25);
   }
 }
