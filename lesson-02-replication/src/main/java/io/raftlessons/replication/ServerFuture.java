@@ -1,5 +1,6 @@
 package io.raftlessons.replication;
 
+import io.raftlessons.runtime.EventLoop;
 import io.raftlessons.runtime.OwnThreads;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -20,6 +21,11 @@ public class ServerFuture<T extends @Nullable Object> extends CompletableFuture<
 
   public ServerFuture(Replica replica) {
     this(replica.callbacks(), replica::onOwnLoop);
+  }
+
+  /** Creates a future that also needs a further loop, on which nobody may wait for it either. */
+  public ServerFuture(Replica replica, EventLoop further) {
+    this(replica.callbacks(), () -> replica.onOwnLoop() || further.inLoop());
   }
 
   /**
@@ -79,11 +85,11 @@ public class ServerFuture<T extends @Nullable Object> extends CompletableFuture<
     }
     if (!isDone() && onOwnLoop.getAsBoolean()) {
       throw new IllegalStateException(
-          "the state machine, a query, an observer of steps or a callback in direct mode waits for a future of its own server,"
+          "the state machine, a query, a store, an observer of steps or a callback in direct mode waits for a future of its own server,"
               + " which cannot complete before this code returns. Wait on another thread");
     }
     if (!isDone()) {
-      OwnThreads.beforeWait(callbacks);
+      OwnThreads.beforeWait();
     }
   }
 }

@@ -103,18 +103,14 @@ final class CallbackThreads implements Executor {
         if (turn == null) {
           start();
         }
-        watchIfOthersWait();
+        if (!watched && othersWait()) {
+          watched = true;
+          scheduleBlockCheck(turn, 0, 0);
+        }
         return;
       }
     }
     runSafely(callback);
-  }
-
-  private void watchIfOthersWait() {
-    if (!watched && othersWait()) {
-      watched = true;
-      scheduleBlockCheck(turn, 0, 0);
-    }
   }
 
   private boolean othersWait() {
@@ -284,23 +280,15 @@ final class CallbackThreads implements Executor {
       }
     }
 
-    /** Makes sure that another thread can run the callbacks while this one waits for a future. */
-    private void beforeWait(Executor completer) {
+    /** Refuses a wait for a future if no other thread could run the callbacks meanwhile. */
+    private void beforeWait() {
       synchronized (lock) {
-        if (turn != this) {
-          return;
-        }
-        if (workers == MOST_THREADS) {
+        if (turn == this && workers == MOST_THREADS) {
           throw new IllegalStateException(
               (MOST_THREADS - 1)
                   + " callbacks are blocked, and this one would block the last thread that can"
                   + " complete futures. Continue with thenCompose instead of join or get."
                   + " The call that the callback waits for goes on, and may take effect");
-        }
-        // Only a later callback can end this wait, so a check would just add its delay.
-        if (completer == CallbackThreads.this) {
-          passTurn(this);
-          watchIfOthersWait();
         }
       }
     }

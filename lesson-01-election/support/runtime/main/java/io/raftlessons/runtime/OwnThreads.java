@@ -1,7 +1,5 @@
 package io.raftlessons.runtime;
 
-import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,17 +9,17 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public final class OwnThreads {
   /** The action for {@link #beforeWait}; null on a thread that is not the library's. */
-  private static final ThreadLocal<@Nullable Consumer<Executor>> BEFORE_WAIT = new ThreadLocal<>();
+  private static final ThreadLocal<@Nullable Runnable> BEFORE_WAIT = new ThreadLocal<>();
 
   private OwnThreads() {}
 
   /** Marks the current thread as the library's. */
   static void adopt() {
-    adopt(completer -> {});
+    adopt(() -> {});
   }
 
   /** Marks the current thread as the library's, with the action for {@link #beforeWait}. */
-  static void adopt(Consumer<Executor> beforeWait) {
+  static void adopt(Runnable beforeWait) {
     BEFORE_WAIT.set(beforeWait);
   }
 
@@ -38,13 +36,12 @@ public final class OwnThreads {
   /**
    * Announces that the current thread is about to wait for a future of a server.
    *
-   * @param completer the executor on which that future completes
    * @throws IllegalStateException if the wait would block the last thread for callbacks
    */
-  public static void beforeWait(Executor completer) {
-    Consumer<Executor> action = BEFORE_WAIT.get();
+  public static void beforeWait() {
+    Runnable action = BEFORE_WAIT.get();
     if (action != null) {
-      action.accept(completer);
+      action.run();
     }
   }
 
