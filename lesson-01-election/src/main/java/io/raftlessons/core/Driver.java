@@ -7,6 +7,7 @@ import io.raftlessons.core.Effect.SendNow;
 import io.raftlessons.core.Effect.Write;
 import io.raftlessons.runtime.EventLoop;
 import io.raftlessons.runtime.Host;
+import io.raftlessons.runtime.OwnThreads;
 import io.raftlessons.runtime.Transport;
 import io.raftlessons.wire.AppendEntriesReply;
 import io.raftlessons.wire.Envelope;
@@ -48,11 +49,13 @@ public final class Driver {
       for (Write write : writes) {
         if (kind.isInstance(write)) {
           writer.write(kind.cast(write));
+          OwnThreads.clearInterrupt();
           written = true;
         }
       }
       if (written) {
         writer.sync();
+        OwnThreads.clearInterrupt();
       }
     }
 
@@ -256,6 +259,7 @@ public final class Driver {
     long now = raft.now();
     Effects effects = input.at(now);
     observer.stepped(core, what, effects);
+    OwnThreads.clearInterrupt();
     for (Effect effect : effects.list()) {
       if (effect instanceof Write write) {
         collect(write);

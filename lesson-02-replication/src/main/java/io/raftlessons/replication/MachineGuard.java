@@ -133,6 +133,7 @@ public final class MachineGuard {
 
   /** Makes a call whose failure the caller handles. */
   public static void run(Call call) throws IOException {
+    OwnThreads.clearInterrupt(); // A store may have left the flag in the same task.
     try {
       call.run();
     } finally {
@@ -167,6 +168,7 @@ public final class MachineGuard {
     StreamFailure failure = new StreamFailure(isShutDown);
     OutputStream out = new MachineOutput(sink, failure);
     try {
+      failure.requireUsable();
       run(() -> view.writeTo(out));
       out.flush();
     } finally {

@@ -1,6 +1,7 @@
 package io.raftlessons.replication;
 
 import java.io.BufferedInputStream;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -14,11 +15,25 @@ import java.io.UncheckedIOException;
  * file's stream may ignore the returned count.
  */
 final class MachineInput extends BufferedInputStream {
+  private final InputStream content;
   private final StreamFailure failure;
 
   MachineInput(InputStream content, StreamFailure failure) {
-    super(content);
+    super(new ReadsOnly(content));
+    this.content = content;
     this.failure = failure;
+  }
+
+  /** Keeps the buffer from calling {@code available}, which a store's stream may not support. */
+  private static final class ReadsOnly extends FilterInputStream {
+    ReadsOnly(InputStream content) {
+      super(content);
+    }
+
+    @Override
+    public int available() {
+      return 0;
+    }
   }
 
   private interface Operation {
@@ -27,19 +42,13 @@ final class MachineInput extends BufferedInputStream {
 
   private long guarded(Operation operation) {
     try {
-      return recorded(operation);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private long recorded(Operation operation) throws IOException {
-    try {
       failure.requireUsable();
       return operation.run();
+    } catch (IOException e) {
+      failure.note(e);
+      throw new UncheckedIOException(e);
     } catch (Throwable e) {
       failure.note(e);
-      failure.rethrow();
       throw e;
     }
   }
@@ -67,13 +76,13 @@ final class MachineInput extends BufferedInputStream {
   }
 
   @Override
-  public int available() {
-    return (int) guarded(super::available);
+  public int available() throws IOException {
+    return (int) Math.min(Integer.MAX_VALUE, (long) count - pos + content.available());
   }
 
   /** Leaves the buffer open, because the streams of our stores can be read after a close. */
   @Override
   public void close() throws IOException {
-    in.close();
+    content.close();
   }
 }

@@ -46,7 +46,8 @@ public interface StateMachine {
    * server would wait 30 seconds for this call.
    *
    * <p>Commands that have waited for a busy machine arrive together, in calls that take about one
-   * election timeout at most. So the batches differ between servers.
+   * election timeout at most. So the batches differ between servers. In the direct mode, only a
+   * {@link BatchingStateMachine} gets several commands in a call.
    *
    * <p>A command is <em>invalid</em> if this version understands it, and every version refuses it.
    * Return a result that says so. A command is <em>unknown</em> if this version cannot tell what it

@@ -38,14 +38,14 @@ final class StreamFailure {
   /** Throws the first failure as it is, if there is one. */
   void rethrow() throws IOException {
     Throwable failure = first;
-    if (failure instanceof IOException checked) {
-      throw checked;
-    } else if (failure instanceof RuntimeException unchecked) {
-      throw unchecked;
-    } else if (failure instanceof Error error) {
-      throw error;
-    } else if (failure != null) {
-      throw new IOException(failure); // A store in Kotlin can throw any checked exception.
+    if (failure != null) {
+      StreamFailure.<IOException>throwAs(failure);
     }
+  }
+
+  /** Keeps the class of the exception, although a store in Kotlin can throw any checked one. */
+  @SuppressWarnings("unchecked")
+  private static <E extends Throwable> void throwAs(Throwable failure) throws E {
+    throw (E) failure;
   }
 }

@@ -10,6 +10,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -132,6 +133,23 @@ class MachineStreamsTest {
           assertThat(snapshot.read()).isZero();
           assertThat(snapshot.read(new byte[30_000])).isEqualTo(20_000);
           assertThat(snapshot.read(new byte[1])).isEqualTo(-1);
+        });
+  }
+
+  @Test
+  void storeNeedNotSupportAvailable() throws IOException {
+    InputStream content =
+        new FilterInputStream(new ByteArrayInputStream(new byte[30_000])) {
+          @Override
+          public int available() throws IOException {
+            throw new IOException("not supported");
+          }
+        };
+    restore(
+        content,
+        snapshot -> {
+          assertThat(snapshot.read()).isZero();
+          assertThat(snapshot.readAllBytes()).hasSize(29_999);
         });
   }
 

@@ -217,7 +217,7 @@ final class SnapshotTaker {
    * Returns a new future that fails if the snapshot loop is closed before the future is complete.
    */
   private <T> CompletableFuture<T> untilClosed() {
-    CompletableFuture<T> future = new ServerFuture<>(replica);
+    CompletableFuture<T> future = new ServerFuture<>(replica, loop);
     EventLoop.Timer whenClosed =
         loop.whenClosed(
             () -> fail(future, new RaftException.Shutdown("the server's host was closed")));

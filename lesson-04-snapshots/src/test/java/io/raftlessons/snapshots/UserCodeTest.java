@@ -45,6 +45,7 @@ class UserCodeTest {
   private final CompletableFuture<Void> mayReturn = new CompletableFuture<>();
   private final AtomicInteger batches = new AtomicInteger();
   private volatile Runnable inApply = () -> {};
+  private volatile Runnable inWriteTo = () -> {};
   private Executor callbacks;
   private Raft raft;
 
@@ -58,7 +59,7 @@ class UserCodeTest {
 
     @Override
     public Snapshot snapshot() {
-      return out -> {};
+      return out -> inWriteTo.run();
     }
 
     @Override
@@ -185,6 +186,17 @@ class UserCodeTest {
     await().atMost(SOON).until(() -> raft.stats().get("fsm_call_time").equals("0"));
   }
 
+  @Test
+  void viewThatWaitsForTheSnapshotLoopFailsOnlyItsSnapshot() {
+    inWriteTo = () -> raft.snapshots().join();
+    assertThat(raft.snapshot())
+        .failsWithin(SOON)
+        .withThrowableThat()
+        .withMessageContaining("waits for a future of its own server");
+    assertThat(raft.snapshots()).succeedsWithin(SOON);
+  }
+
+  @Tag("slow")
   @Test
   void onlyTheWaitsThatWouldBlockTheLastCallbackThreadFail() {
     hangInApply();
