@@ -86,6 +86,9 @@ public final class Driver {
 
   private final Map<Class<? extends Effect>, Consumer<Effect>> handlers = new LinkedHashMap<>();
 
+  /** Runs behind the effects of the current turn; null if no handler has asked for that. */
+  private @Nullable Runnable afterEffects;
+
   private final SyncWatch watch;
   private final GroupIdBarrier barrier;
 
@@ -162,6 +165,14 @@ public final class Driver {
    */
   public <E extends Effect> void onCommittedData(Class<E> kind, Consumer<E> handler) {
     on(kind, effect -> barrier.run(() -> handler.accept(effect)));
+  }
+
+  /**
+   * Runs an action behind the remaining effects of the current turn, unless the server stops
+   * before. Only a handler may call this method, and only once in a turn.
+   */
+  public void afterEffects(Runnable action) {
+    afterEffects = action;
   }
 
   /**
@@ -279,6 +290,11 @@ public final class Driver {
     }
     if (stopped) {
       return;
+    }
+    Runnable last = afterEffects;
+    if (last != null) {
+      afterEffects = null;
+      last.run();
     }
     if (commit.isDue()) {
       watch.started(now);

@@ -113,6 +113,29 @@ class MembershipScriptsTest extends ScriptSuite {
             "  tells the operator who wants to transfer to b: NotLeader");
   }
 
+  /** Instructors have recorded scripts with this order. */
+  @Test
+  void deposedLeaderAnswersReaderAndOperatorBeforeClient() {
+    List<String> trace =
+        play(
+            "cluster a b c",
+            "lead a",
+            "propose a x",
+            "read a r",
+            "remove a c",
+            "drop all",
+            "elect b c",
+            "deliver all",
+            "heartbeat b",
+            "deliver all");
+    assertThat(trace)
+        .filteredOn(line -> line.startsWith("  tells"))
+        .containsExactly(
+            "  tells the reader r: LeadershipLost",
+            "  tells the operator who wants to remove c: LEADERSHIP_LOST, reached LOGGED",
+            "  tells the client of x: LeadershipLost");
+  }
+
   @Test
   void newServerHasNoConfiguration() {
     assertThat(play("cluster a", "newcomer b", "state b"))
