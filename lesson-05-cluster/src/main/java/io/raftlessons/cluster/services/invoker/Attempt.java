@@ -77,6 +77,7 @@ final class Attempt {
   private final AttemptQueue.Ticket ticket;
   private final AttemptMemory memory;
   private final SilentDeployments silentDeployments;
+  private final LostTime lostTime;
   private final OpenClosures closures = new OpenClosures();
 
   private AttemptState state = AttemptState.QUEUED;
@@ -125,6 +126,9 @@ final class Attempt {
   /** Whether the request has ended for the sake of another call although a closure was open. */
   private boolean askedBesideClosure;
 
+  /** Whether a result was stored after that end of the request, so the service did not get it. */
+  private boolean missedResult;
+
   /** Whether the description of the invocation has got the text {@link PostponedSlots#WAITS}. */
   private boolean explainedPostponedSlots;
 
@@ -154,6 +158,7 @@ final class Attempt {
       AttemptOptions options,
       AttemptQueue queue,
       SilentDeployments silentDeployments,
+      LostTime lostTime,
       Function<ServiceCommand.Builder, CompletableFuture<ServiceReply>> append,
       LongSupplier numbers,
       Consumer<Attempt> over) {
@@ -161,6 +166,7 @@ final class Attempt {
     this.start = start.withoutFrames();
     this.options = options;
     this.silentDeployments = silentDeployments;
+    this.lostTime = lostTime;
     this.append = append;
     this.numbers = numbers;
     this.over = over;
@@ -260,6 +266,7 @@ final class Attempt {
     }
     if (!state.sends()) {
       if (askedBesideClosure && state.receives()) {
+        missedResult = true;
         active(); // In an open request, these entries would have delayed the abort, too.
       }
       return;
@@ -719,7 +726,8 @@ final class Attempt {
   /** Restarts the inactivity timer, because a message has passed in one direction. */
   private void active() {
     lastMessage = loop.now();
-    waitFor(options.inactivity(), this::inactive);
+    Duration extra = missedResult ? lostTime.of(id()) : Duration.ZERO;
+    waitFor(options.inactivity().plus(extra), this::inactive);
   }
 
   /** Asks the service to suspend, and cuts the stream after the abort timeout (JN-9). */
@@ -815,7 +823,14 @@ final class Attempt {
   private void askToSuspend(Duration timeout) {
     askedAt = loop.now();
     endRequest();
-    waitFor(timeout, () -> fail("no message for " + options.abort().toSeconds() + " s"));
+    waitFor(timeout, this::timedOut);
+  }
+
+  private void timedOut() {
+    if (missedResult) {
+      lostTime.add(id(), Duration.ofNanos(loop.now() - since));
+    }
+    fail("no message for " + options.abort().toSeconds() + " s");
   }
 
   private void waitFor(Duration time, Runnable then) {

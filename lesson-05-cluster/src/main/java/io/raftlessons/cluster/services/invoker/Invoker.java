@@ -90,6 +90,7 @@ public final class Invoker {
   private final AttemptOptions options;
   private final AttemptQueue queue;
   private final SilentDeployments silentDeployments = new SilentDeployments();
+  private final LostTime lostTime = new LostTime();
 
   /** Added to the limit of a drain, so that a closure that ends just in time is still stored. */
   private final long storeNanos;
@@ -316,6 +317,7 @@ public final class Invoker {
     current.clear();
     slots.clear();
     silentDeployments.clear();
+    lostTime.clear();
     queue.postponedSlots().report(this, Set.of());
     aborted.forEach(Attempt::abort);
     completeDrainIfIdle();
@@ -338,6 +340,7 @@ public final class Invoker {
         attempt.notified(news.entries(), news.journalSize());
       }
     } else if (event instanceof ServiceEvent.Ended ended) {
+      lostTime.forget(ended.id());
       Attempt attempt = current.get(ended.id());
       if (attempt != null) {
         attempt.invocationEnded();
@@ -385,6 +388,7 @@ public final class Invoker {
             options.of(start.handler()),
             queue,
             silentDeployments,
+            lostTime,
             this::append,
             () -> ++lastAttempt,
             this::onAttemptEnded);
@@ -468,14 +472,14 @@ public final class Invoker {
   }
 
   /**
-   * Explains the wait of a deployment's calls if it is long, and only postponed attempts hold the
-   * slots.
+   * Explains the wait of a deployment's calls if it is long, and only attempts with unfinished
+   * closures hold the slots. Such an attempt may keep its slot long after the request to suspend.
    *
    * @return the handlers of those attempts; empty if there is nothing to explain
    */
   private List<HandlerName> explainLongWait(String deployment) {
     List<Attempt> holders = inOrderOfSuspension(deployment);
-    if (!holders.stream().allMatch(holder -> holder.postpones() && holder.hasLasted(LONG_HOLD))) {
+    if (!holders.stream().allMatch(holder -> holder.runsClosure() && holder.hasLasted(LONG_HOLD))) {
       return List.of();
     }
     List<Attempt> queued =

@@ -136,6 +136,26 @@ class AbandonedClosureTest {
   }
 
   @Test
+  void attemptThatMissesAResultAlsoGetsTheTimeOfThoseThatWereAbortedSo() {
+    ScriptedStream first = announceClosure(15_000);
+    test.call();
+    test.pass(ofMillis(45_100));
+    assertThat(first.aborted).isTrue();
+    test.kill(test.service.latest().id);
+    test.pass(ofSeconds(2));
+
+    ScriptedStream second = test.service.latest().answers(200);
+    assertThat(second.id).isEqualTo(first.id);
+    second.says(sleep(3, test.millis() + 1_000));
+    test.call();
+    test.pass(ofMillis(75_500));
+    assertThat(second.requestEnded).isTrue();
+    assertThat(second.aborted).isFalse();
+    test.pass(ofSeconds(1));
+    assertThat(second.aborted).isTrue();
+  }
+
+  @Test
   void postponementBeginsAnewAfterATimeWithoutWaitingCalls() {
     ScriptedStream stream = announceClosure(HOUR);
     String gone = test.call();
@@ -179,6 +199,16 @@ class AbandonedClosureTest {
     test.kill(waiting);
     test.pass(ofSeconds(1));
     assertThat(problem()).isEmpty();
+  }
+
+  @Test
+  void waitIsStillReportedWhileAClosureOutlastsTheRequestToSuspend() {
+    test = new InvokerFixture(USUAL_TIMEOUTS, false, 1);
+    ScriptedStream stream = announceClosure(HOUR);
+    test.call();
+    test.pass(ofSeconds(70));
+    assertThat(stream.requestEnded).isTrue();
+    assertThat(problem()).isPresent();
   }
 
   @Test
