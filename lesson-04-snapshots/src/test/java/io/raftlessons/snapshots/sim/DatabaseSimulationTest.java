@@ -25,7 +25,7 @@ class DatabaseSimulationTest {
     SeededRuns.simulate(
             test,
             SnapshotScenario.withDatabases(SnapshotParts.all()),
-            Long.getLong("databases.seeds", 15))
+            Long.getLong("databases.seeds", 40))
         .ifPresent(DatabaseSimulationTest::assertFaultsWereReached);
   }
 
