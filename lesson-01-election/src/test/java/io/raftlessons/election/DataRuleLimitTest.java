@@ -36,12 +36,11 @@ class DataRuleLimitTest {
   }
 
   @Test
-  void candidateThatNeverWinsWithoutAVoteFailsHarmlessly() throws IOException {
+  void candidateThatNeverWinsWithoutAVoteFailsNoTest() throws IOException {
     assertThat(
             failuresIfWonBy(
                 "electorate.votes(step.self()) && electorate.isQuorum(votes::contains)"))
-        .singleElement()
-        .matches(HarmlessFailure::isIn);
+        .isEmpty();
   }
 
   @Test

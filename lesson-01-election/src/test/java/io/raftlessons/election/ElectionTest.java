@@ -28,6 +28,7 @@ import io.raftlessons.course.Exercise;
 import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
+import io.raftlessons.course.TestNote;
 import io.raftlessons.wire.Envelope;
 import io.raftlessons.wire.Envelope.BodyCase;
 import java.util.ArrayList;
@@ -36,6 +37,7 @@ import java.util.Locale;
 import java.util.Optional;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -418,7 +420,8 @@ class ElectionTest {
     /**
      * The numbers include groups of even size, where half of the votes is not enough. A member
      * without a vote hides this mistake if the members are counted instead of the voters, and its
-     * absence hides others. A candidate that has lost its vote needs one more from the others.
+     * absence hides others. A candidate that has lost its vote needs one more from the others. The
+     * contract does not demand that such a candidate wins, so its caution only earns a note.
      */
     @Points(1)
     @Exercise({"1.4", "1.2"})
@@ -438,7 +441,8 @@ class ElectionTest {
       "2, 2, false",
       "1, 1, false"
     })
-    void majorityOfVotesMakesALeader(int servers, int needed, boolean candidateVotes) {
+    void majorityOfVotesMakesALeader(
+        int servers, int needed, boolean candidateVotes, TestReporter reporter) {
       List<String> tooCautious = new ArrayList<>();
       if (candidateVotes) {
         assertMajority(group(servers).start(), servers, needed, "all members vote", tooCautious);
@@ -450,7 +454,7 @@ class ElectionTest {
             tooCautious);
       } else {
         for (Loss loss : Loss.values()) {
-          assertMajorityWithoutOwnVote(servers, needed, loss, tooCautious);
+          assertMajorityWithoutOwnVote(servers, needed, loss, reporter);
         }
       }
       HarmlessFailure.throwFirstOf(tooCautious);
@@ -458,7 +462,7 @@ class ElectionTest {
 
     /** Thesis 4.2.2: a server campaigns until its removal is committed, but has no vote. */
     private static void assertMajorityWithoutOwnVote(
-        int voters, int majority, Loss loss, List<String> tooCautious) {
+        int voters, int majority, Loss loss, TestReporter reporter) {
       ElectionFixture server = started(voters + 1);
       String situation = server.electorate.takeVote("s1", loss) + "\n";
       server.campaign(false);
@@ -474,10 +478,12 @@ class ElectionTest {
             Role.CANDIDATE);
         server.receive(vote("s" + (votes + 2), 1, true));
       }
-      if (server.core.role() != Role.LEADER) {
-        tooCautious.add(
-            situation + majority + " of the voters have voted for s1. It must become the leader.");
-      }
+      TestNote.addIf(
+          server.core.role() != Role.LEADER,
+          reporter,
+          "s1 has lost its vote, and does not lead although a majority of the voters has voted for "
+              + "it. A group that needs the log of s1 then has no leader. Keep every vote in "
+              + "votes, and let electorate.isQuorum choose which ones count.");
     }
 
     private static void assertMajority(
