@@ -218,6 +218,7 @@ public final class LogChecks implements ChapterChecks {
     s0.propose("a");
     s1.receiveRequestOf(s0);
     s0.propose("b");
+    s0.awaitRequestTo(s1);
     s0.tick(10);
     // A pipelining leader sends an entry only once, and relies on a refusal.
     boolean repeats = indexSent(s0, 1, B1) > 0;

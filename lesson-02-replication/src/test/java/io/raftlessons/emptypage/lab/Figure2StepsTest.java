@@ -13,6 +13,8 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 class Figure2StepsTest extends StepsContract {
@@ -50,6 +52,30 @@ class Figure2StepsTest extends StepsContract {
         + if (reply.success()) {
         """;
     Variant design = Variant.parse(RaftLesson.FIGURE_2, edits, Map.of());
+
+    assertThat(nextStep(design.load(Variant.compile(List.of(design))))).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {5, 10})
+  void leaderThatSendsEachEntryOnceWithAHeartbeatLacksNoStep(int ticks) throws IOException {
+    String edits =
+        """
+        pipelinesAtHeartbeats
+        - HEARTBEAT_TICKS = 5;
+        + HEARTBEAT_TICKS = %s;
+        - log.add(new Entry(currentTerm, command)); save(); sendToAll();
+        + log.add(new Entry(currentTerm, command)); save();
+        - int prev = nextIndex[peer] - 1;
+        + int prev = nextIndex[peer] - 1; nextIndex[peer] = log.size() + 1;
+        - nextIndex[from] = matchIndex[from] + 1;
+        + nextIndex[from] = Math.max(nextIndex[from], matchIndex[from] + 1);
+        - reply.prevLogIndex() == nextIndex[from] - 1 && nextIndex[from] > 1
+        + reply.prevLogIndex() > matchIndex[from]
+        - nextIndex[from]--;
+        + nextIndex[from] = reply.prevLogIndex();
+        """;
+    Variant design = Variant.parse(RaftLesson.FIGURE_2, edits.formatted(ticks), Map.of());
 
     assertThat(nextStep(design.load(Variant.compile(List.of(design))))).isEmpty();
   }
