@@ -270,6 +270,27 @@ class ByHandTest {
   }
 
   @Test
+  void checkedExceptionOfAStudentsClassEndsTheProcess() throws Exception {
+    String throwing =
+        Files.readString(OUR_INGRESS)
+            .replace("PlainIngress", "MyIngress")
+            .replace(
+                "public void tick() {",
+                """
+                public void tick() { raise(new Exception("to do")); }
+                static <E extends Exception> void raise(Exception e) throws E { throw (E) e; }
+                void ourTick() {""");
+    compile(Files.writeString(data.resolve("MyIngress.java"), throwing));
+    startWithOldData(VERSION_0_11, "bucket").close();
+    mine = "Ingress";
+    hasOwnClasses = true;
+    assertThat(java("run", "0").onExit().thenApply(Process::exitValue))
+        .succeedsWithin(PATIENCE)
+        .isEqualTo(1);
+    assertThat(output()).contains("java.lang.Exception: to do");
+  }
+
+  @Test
   void mineAllRunsAFinishedClassWhoseTextContainsTheMessageOfTheStarter() throws Exception {
     String finished =
         Files.readString(OUR_STORAGE)
