@@ -232,7 +232,7 @@ final class Applier {
   /** Applies entries that are not parts of a restore, and returns how many it has applied. */
   private int applyUpToPart(List<Entry> entries) {
     List<byte[]> results =
-        onRaftLoop.getAsBoolean() ? resultsWithinSlice(entries) : results(entries);
+        onRaftLoop.getAsBoolean() ? resultsWithinSlice(entries) : resultsOfOneCall(entries);
     if (!results.isEmpty()) {
       Batch batch = new Batch(entries.subList(0, results.size()), results);
       noteLast(batch.entries());
@@ -425,6 +425,20 @@ final class Applier {
     return results;
   }
 
+  /** Applies all entries in one call, and adapts the {@link MergeLimit} to its time. */
+  private List<byte[]> resultsOfOneCall(List<Entry> entries) {
+    int commands = 0;
+    for (Entry entry : entries) {
+      commands += isNewCommand(entry) ? 1 : 0;
+    }
+    long start = loop.now();
+    List<byte[]> results = results(entries);
+    if (commands > 0) {
+      mergeLimit.measured(commands, loop.now() - start);
+    }
+    return results;
+  }
+
   /** Returns one result for each entry, or no result if the machine has failed or ended. */
   private List<byte[]> results(List<Entry> entries) {
     List<byte[]> results = new ArrayList<>(entries.size());
@@ -446,11 +460,7 @@ final class Applier {
       }
     }
     int count = commands.size(); // The machine may change the list.
-    long start = loop.now();
     List<byte[]> answers = cursor.apply(commands, entries.get(entries.size() - 1));
-    if (count > 0) {
-      mergeLimit.measured(count, loop.now() - start);
-    }
     if (answers == null || answers.size() != count) {
       throw new IllegalStateException(
           "the state machine gave "
