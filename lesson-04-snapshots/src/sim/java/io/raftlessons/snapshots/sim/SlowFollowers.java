@@ -79,6 +79,8 @@ final class SlowFollowers implements Check {
     // After the random faults, a check may have filled the same disk and rely on its refusals.
     if (active) {
       clear(id);
+    } else if (full.contains(id)) {
+      world.reach().count("disk stays full for a check");
     }
   }
 

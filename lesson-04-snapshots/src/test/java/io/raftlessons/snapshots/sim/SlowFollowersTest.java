@@ -34,8 +34,7 @@ class SlowFollowersTest {
   @Test
   @Tag("slow")
   void leaderMayKeepItsLogWhileItOffersSnapshot() {
-    Scenario.Run run =
-        SnapshotScenario.withSlowFollowers(SnapshotParts.all()).prepare(595_391_187_195L);
+    Scenario.Run run = SnapshotScenario.withSlowFollowers(SnapshotParts.all()).prepare(1_277);
     run.play();
     assertThat(run.world().reach().of("log kept during an attempt to send a snapshot"))
         .isPositive();
@@ -57,10 +56,8 @@ class SlowFollowersTest {
   @Test
   @Tag("slow")
   void diskThatACheckHasFilledStaysFull() {
-    Scenario.Run run =
-        SnapshotScenario.withSlowFollowers(SnapshotParts.all()).prepare(60_831_828_006L);
+    Scenario.Run run = SnapshotScenario.withSlowFollowers(SnapshotParts.all()).prepare(22);
     run.play();
-    assertThat(run.world().reach().of("log kept during an attempt to send a snapshot"))
-        .isPositive();
+    assertThat(run.world().reach().of("disk stays full for a check")).isPositive();
   }
 }
