@@ -413,14 +413,15 @@ final class Applier {
   /** Applies entries until the time slice is used up. Returns the results of the applied ones. */
   private List<byte[]> resultsWithinSlice(List<Entry> entries) {
     List<byte[]> results = new ArrayList<>();
+    long start = loop.now();
     while (results.size() < entries.size() && !commandTime.isUsedUp() && !guard.hasEnded()) {
       int from = results.size();
       int count = Math.min(entries.size() - from, batchLimit.entries());
-      long start = loop.now();
-      results.addAll(results(entries.subList(from, from + count)));
-      long nanos = loop.now() - start;
-      batchLimit.measured(count, nanos);
-      commandTime.use(nanos);
+      addResults(entries.subList(from, from + count), results);
+      long end = loop.now();
+      batchLimit.measured(count, end - start);
+      commandTime.use(end - start);
+      start = end; // Reading the clock again can cost as much as a small command.
     }
     return results;
   }
@@ -431,19 +432,18 @@ final class Applier {
     for (Entry entry : entries) {
       commands += isNewCommand(entry) ? 1 : 0;
     }
+    List<byte[]> results = new ArrayList<>(entries.size());
     long start = loop.now();
-    List<byte[]> results = results(entries);
+    addResults(entries, results);
     if (commands > 0) {
       mergeLimit.measured(commands, loop.now() - start);
     }
     return results;
   }
 
-  /** Returns one result for each entry, or no result if the machine has failed or ended. */
-  private List<byte[]> results(List<Entry> entries) {
-    List<byte[]> results = new ArrayList<>(entries.size());
+  /** Adds one result for each entry to the list, or none if the machine has failed or ended. */
+  private void addResults(List<Entry> entries, List<byte[]> results) {
     guard.change(Kind.APPLY, () -> results.addAll(callMachine(entries)));
-    return results;
   }
 
   private List<byte[]> callMachine(List<Entry> entries) {
