@@ -29,8 +29,9 @@ record Verdict(boolean passed, List<String> report, List<String> red) {
     result
         .path("report")
         .forEach(line -> report.add(line.asString().replaceFirst(" +[\\d.]+ s$", "")));
-    // Only a clone has the instructor's check of the classes.
+    // Only a clone has the instructor's check of the classes, and the command for a single step.
     report.removeIf(line -> line.startsWith("An instructor's grader would"));
+    report.removeIf(line -> line.startsWith("To check only the step after this one"));
     List<String> red = new ArrayList<>();
     if (withTests) {
       for (JsonNode test : result.path("red")) {
