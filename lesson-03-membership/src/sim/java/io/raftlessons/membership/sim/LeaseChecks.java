@@ -32,6 +32,9 @@ final class LeaseChecks implements Check {
   private final Map<String, ReadLevels> levels = new TreeMap<>();
   private final Map<String, Long> byLease = new TreeMap<>();
 
+  /** For each server that has made a step, its voters after the latest one. */
+  private final Map<String, Set<String>> earlierVoters = new TreeMap<>();
+
   /** For each server and leader, when the server last heard from that leader. */
   private final Map<String, Map<String, Heard>> heard = new TreeMap<>();
 
@@ -78,6 +81,7 @@ final class LeaseChecks implements Check {
       }
       byLease.put(id, served);
     }
+    earlierVoters.put(id, voters.apply(id));
   }
 
   /**
@@ -101,9 +105,11 @@ final class LeaseChecks implements Check {
    */
   void checkLeaseRead(String leader, long term) {
     Set<String> all = voters.apply(leader);
-    long still =
-        all.stream().filter(v -> v.equals(leader) || withholdsVote(v, leader, term)).count();
-    if (still <= all.size() / 2) {
+    // A step can answer a read and then change one voter. A majority of either configuration
+    // overlaps every majority of the other.
+    Set<String> earlier = earlierVoters.getOrDefault(leader, all);
+    long still = countWithholding(all, leader, term);
+    if (still <= all.size() / 2 && countWithholding(earlier, leader, term) <= earlier.size() / 2) {
       throw new Violation(
           "LeaseHolds",
           String.format(
@@ -123,6 +129,10 @@ final class LeaseChecks implements Check {
               + term
               + ", but it has told another server to start an election");
     }
+  }
+
+  private long countWithholding(Set<String> among, String leader, long term) {
+    return among.stream().filter(v -> v.equals(leader) || withholdsVote(v, leader, term)).count();
   }
 
   private boolean withholdsVote(String voter, String leader, long term) {

@@ -20,7 +20,7 @@ class LeaseChecksTest {
   private final Set<String> voters = new TreeSet<>(List.of("a", "b", "leader"));
   private long now = 7;
   private final LeaseChecks checks =
-      new LeaseChecks(new ReachCounters(), () -> now, id -> voters, 0.001);
+      new LeaseChecks(new ReachCounters(), () -> now, id -> Set.copyOf(voters), 0.001);
 
   private static Envelope.Builder toA(long term) {
     return Envelope.newBuilder().setFrom("leader").setTo("a").setTerm(term);
@@ -32,6 +32,10 @@ class LeaseChecksTest {
    */
   private void heartbeat(long sent, long term) {
     checks.received(toA(sent).setAppendEntries(AppendEntries.getDefaultInstance()).build(), term);
+  }
+
+  private void leaderEndsStep() {
+    checks.stepped("leader", null, "time", null);
   }
 
   private void isBroken() {
@@ -67,6 +71,16 @@ class LeaseChecksTest {
   void leaseIsBrokenAfterTimeoutNow() {
     heartbeat(TERM, TERM);
     checks.sent(toA(TERM).setTimeoutNow(TimeoutNow.getDefaultInstance()).build());
+    isBroken();
+  }
+
+  @Test
+  void removedVoterCountsOnlyInTheStepThatRemovesIt() {
+    heartbeat(TERM, TERM);
+    leaderEndsStep();
+    voters.remove("a");
+    checks.checkLeaseRead("leader", TERM);
+    leaderEndsStep();
     isBroken();
   }
 
