@@ -340,7 +340,8 @@ final class SnapshotGroup implements SimGroup {
    * Checks that the leader deletes old log entries although a follower with a full disk lacks them.
    *
    * <p>The leader offers its snapshot to that follower again and again. During an offer, the leader
-   * may keep the entries. So this method repeats a check that coincides with an offer.
+   * may keep the entries, and also while another member catches up. So this method repeats a check
+   * that coincides with either.
    */
   private void checkLogIsShortened(String late, SlowFollowers slow) {
     for (int round = 1; ; round++) {
@@ -353,7 +354,11 @@ final class SnapshotGroup implements SimGroup {
         return;
       }
       long cut = slow.cutTo(keeper.get());
-      if (round == ROUNDS_TO_SHORTEN || !awaitRefusedOffer(slow)) {
+      List<String> catchingUp =
+          setting.committed().members().stream()
+              .filter(id -> !id.equals(late) && setting.logs().handedOut(id) < committed)
+              .toList();
+      if (round == ROUNDS_TO_SHORTEN || (catchingUp.isEmpty() && !awaitRefusedOffer(slow))) {
         throw new Violation(
             "LogIsBounded",
             String.format(
@@ -363,7 +368,9 @@ final class SnapshotGroup implements SimGroup {
                 cut,
                 late));
       }
-      world.reach().count("log kept during an attempt to send a snapshot");
+      String reason = catchingUp.isEmpty() ? "an attempt to send a snapshot" : "a catch-up";
+      world.reach().count("log kept during " + reason);
+      catchingUp.forEach(this::awaitCatchUp);
     }
   }
 

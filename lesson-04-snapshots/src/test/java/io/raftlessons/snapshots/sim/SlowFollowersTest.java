@@ -40,6 +40,16 @@ class SlowFollowersTest {
         .isPositive();
   }
 
+  /** In this seed, a second follower installs a snapshot while the first one has a full disk. */
+  @Test
+  @Tag("slow")
+  void leaderMayKeepItsLogWhileAnotherFollowerCatchesUp() {
+    Scenario.Run run =
+        SnapshotScenario.withSlowFollowers(SnapshotParts.all()).prepare(530_225_011_845L);
+    run.play();
+    assertThat(run.world().reach().of("log kept during a catch-up")).isPositive();
+  }
+
   /** In this seed, a user restores a backup while one server's disk is full. */
   @Test
   @Tag("slow")
