@@ -59,6 +59,7 @@ final class MoveCheck {
     if (latest == null || latest.requestId != requestId) {
       latest = new Move(step, requestId, member, address, deadline);
     }
+    latest.member = member; // The leader may have recorded the member's disk during the check.
     return latest;
   }
 
@@ -100,7 +101,7 @@ final class MoveCheck {
   /** The check of one new address. */
   final class Move {
     private final long requestId;
-    private final Server member;
+    private Server member;
     private final String address;
     private final boolean isOfLeader;
     private final Optional<String> unusable;
