@@ -173,7 +173,7 @@ final class ConfigurationChanges {
     if (!move.isChecked()) {
       return false;
     }
-    Optional<String> refusal = move.refusal();
+    Optional<String> refusal = move.refusal(before);
     if (refusal.isPresent()) {
       fail(step, request, Reason.INVALID, change.describe() + ": " + refusal.get());
       return true;

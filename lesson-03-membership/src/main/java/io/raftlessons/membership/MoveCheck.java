@@ -59,7 +59,6 @@ final class MoveCheck {
     if (latest == null || latest.requestId != requestId) {
       latest = new Move(step, requestId, member, address, deadline);
     }
-    latest.member = member; // The leader may have recorded the member's disk during the check.
     return latest;
   }
 
@@ -101,7 +100,6 @@ final class MoveCheck {
   /** The check of one new address. */
   final class Move {
     private final long requestId;
-    private Server member;
     private final String address;
     private final boolean isOfLeader;
     private final Optional<String> unusable;
@@ -110,7 +108,6 @@ final class MoveCheck {
 
     private Move(Step step, long requestId, Server member, String address, long deadline) {
       this.requestId = requestId;
-      this.member = member;
       this.address = address;
       String id = member.getId();
       isOfLeader = id.equals(step.self());
@@ -127,13 +124,21 @@ final class MoveCheck {
       return unusable.isPresent() || (atNewAddress.isDone() && atOldAddress.isDone());
     }
 
-    /** Returns why the move must fail; empty if it is allowed. Needs {@link #isChecked}. */
-    Optional<String> refusal() {
+    /**
+     * Returns why the move must fail; empty if it is allowed. Needs {@link #isChecked}.
+     *
+     * @param member the member in the latest configuration. The leader may have recorded its disk
+     *     during the check
+     */
+    Optional<String> refusal(Server member) {
       if (unusable.isPresent()) {
         return unusable;
       }
       try {
-        return atNewAddress.getNow(Optional.empty()).flatMap(this::difference).map(this::explain);
+        return atNewAddress
+            .getNow(Optional.empty())
+            .flatMap(found -> difference(member, found))
+            .map(difference -> explain(member, difference));
       } catch (CompletionException | CancellationException e) {
         // An exception on the raft loop would stop the leader.
         return Optional.of(
@@ -146,24 +151,24 @@ final class MoveCheck {
     }
 
     /** Returns what shows that a process is not the member; empty if it may be the member. */
-    private Optional<String> difference(PeerIdentity found) {
-      if (hasAnotherDisk(found)) {
+    private Optional<String> difference(Server member, PeerIdentity found) {
+      if (hasAnotherDisk(member, found)) {
         return Optional.of("has another disk");
       }
       // A process with another disk is not the member, although it has the member's address.
       Optional<PeerIdentity> running =
-          atOldAddress.getNow(Optional.empty()).filter(old -> !hasAnotherDisk(old));
+          atOldAddress.getNow(Optional.empty()).filter(old -> !hasAnotherDisk(member, old));
       boolean isSecond =
           isOfLeader || running.filter(old -> old.process() != found.process()).isPresent();
       return isSecond ? Optional.of("is a second process") : Optional.empty();
     }
 
-    private boolean hasAnotherDisk(PeerIdentity found) {
+    private boolean hasAnotherDisk(Server member, PeerIdentity found) {
       long expected = disks.expectedDisk(member);
       return expected != 0 && found.storage() != 0 && found.storage() != expected;
     }
 
-    private String explain(String difference) {
+    private String explain(Server member, String difference) {
       return "the id "
           + member.getId()
           + " already belongs to the member at "

@@ -4,12 +4,14 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.runtime.PeerIdentity;
+import io.raftlessons.wire.Envelope;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -79,6 +81,40 @@ class CopiedIdTest {
     group.run(1_000);
     answers.put(NEW, new PeerIdentity(SECOND_PROCESS, EMPTY_DISK));
     assertRefused(member, "has another disk");
+  }
+
+  @Test
+  void diskThatIsRecordedDuringTheCheckOfAMoveCounts() throws IOException {
+    group = new ManualGroup();
+    member = "s3";
+    group.cutOff.add(member);
+    leader = group.bootstrap(3).leader();
+    CompletableFuture<Optional<PeerIdentity>> answer = new CompletableFuture<>();
+    group.host(leader.id()).identities = address -> answer;
+    CompletableFuture<ChangeResult> move = leader.addVoter(member, NEW, 0, TIMEOUT);
+    group.run(100);
+    assertThat(recordedDiskOf(member)).isZero();
+
+    // The leader must hear only a PreVote. After a reply to AppendEntries, it would expect the
+    // member's disk even if the configuration did not record that disk.
+    group.cutOff.clear();
+    lose(message -> message.getFrom().equals(member));
+    group.run(100);
+    lose(message -> message.getTo().equals(member));
+    group.run(1_000);
+    assertThat(recordedDiskOf(member)).isEqualTo(diskOf(member));
+
+    answer.complete(Optional.of(new PeerIdentity(SECOND_PROCESS, EMPTY_DISK)));
+    assertThat(group.outcome(move)).contains("has another disk");
+  }
+
+  private long recordedDiskOf(String id) {
+    return requireNonNull(Configurations.find(leader.getConfiguration().latest(), id)).getStorage();
+  }
+
+  private void lose(Predicate<Envelope> isLost) {
+    group.sent =
+        message -> isLost.test(message) ? message.toBuilder().setTo("nobody").build() : message;
   }
 
   @Test

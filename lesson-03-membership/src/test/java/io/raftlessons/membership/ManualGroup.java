@@ -100,16 +100,20 @@ final class ManualGroup {
    * bootstrapped before their start.
    */
   static ManualGroup running(int servers) throws IOException {
-    ManualGroup group = new ManualGroup();
+    return new ManualGroup().bootstrap(servers);
+  }
+
+  /** Starts the servers of {@link #running} in this group, which may have cut off some of them. */
+  ManualGroup bootstrap(int servers) throws IOException {
     Configuration first = Configurations.ofVoters(CoreFixture.servers(servers));
     for (int i = 1; i <= servers; i++) {
-      Stores stores = group.stores("s" + i);
-      MembershipNode.bootstrapCluster(stores.stable, stores.log, first);
-      group.start("s" + i);
+      Stores kept = stores("s" + i);
+      MembershipNode.bootstrapCluster(kept.stable, kept.log, first);
+      start("s" + i);
     }
-    group.run(1_000);
-    group.leader();
-    return group;
+    run(1_000);
+    leader();
+    return this;
   }
 
   ManualHost host(String id) {
