@@ -339,9 +339,9 @@ final class SnapshotGroup implements SimGroup {
   /**
    * Checks that the leader deletes old log entries although a follower with a full disk lacks them.
    *
-   * <p>The leader offers its snapshot to that follower again and again. During an offer, the leader
-   * may keep the entries, and also while another member catches up. So this method repeats a check
-   * that coincides with either.
+   * <p>The leader offers its snapshot to that follower again and again. The leader may keep the
+   * entries during an offer, and while another member catches up. In both cases, this method
+   * repeats the check, for at most {@link #ROUNDS_TO_SHORTEN} rounds.
    */
   private void checkLogIsShortened(String late, SlowFollowers slow) {
     for (int round = 1; ; round++) {
