@@ -30,7 +30,8 @@ public interface LeaderWatch {
    *
    * <p>An implementation can use the field {@code waitsSince} and {@code delay.nanos()}.
    *
-   * @param behind whether this node lacks committed records
+   * @param behind whether this node lacks committed records, or has another reason to let other
+   *     nodes go first
    */
   boolean mustOpen(long now, boolean behind);
 

@@ -361,12 +361,24 @@ public final class PartitionLog {
             .isEmpty();
   }
 
+  /**
+   * Returns whether a running node is probably opening a segment, as after a handover (SW-5). This
+   * node hears nothing of that attempt for up to two round trips, while the other node reads the
+   * chain or the last records. A voter that leaves a message unanswered for an election timeout may
+   * have crashed, and ends the longer wait.
+   */
+  private boolean expectsAnotherOpener(LogStep step) {
+    return chain.last().flatMap(this::copy).filter(LogServer.Copy::sealed).isPresent()
+        && nodes.get().stream().allMatch(step::isResponsive);
+  }
+
   private boolean mustOpen(LogStep step) {
     List<String> voters = List.copyOf(nodes.get());
     if (!chainKnown || !voters.contains(self)) {
       return false;
     }
-    boolean isSecondChoice = reader.next() < committed() || isOutranked(step);
+    boolean isSecondChoice =
+        reader.next() < committed() || isOutranked(step) || expectsAnotherOpener(step);
     return takeover.mustOpen(step.runningTime(), chain, homeReturn, isSecondChoice);
   }
 

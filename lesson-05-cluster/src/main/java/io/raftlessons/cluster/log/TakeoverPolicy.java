@@ -34,8 +34,8 @@ final class TakeoverPolicy {
   /**
    * Returns whether this voter must begin an attempt to open a segment now.
    *
-   * @param isSecondChoice whether this node lacks committed records, or has worse links than
-   *     another
+   * @param isSecondChoice whether this node lacks committed records, has worse links than another,
+   *     or expects another node to open a segment
    */
   boolean mustOpen(long now, Chain chain, HomeReturn homeReturn, boolean isSecondChoice) {
     String first = chain.last().map(Segment::writer).orElseGet(homeReturn::home);

@@ -22,6 +22,7 @@ import io.raftlessons.wire.Stored;
 import io.raftlessons.wire.TakeOver;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Node b of three nodes. Its timer expires after 300 to 600. */
@@ -240,6 +241,37 @@ class PartitionLogTest {
         "The number of attempts of b to open a segment",
         at(602),
         1);
+  }
+
+  @Rule("SW-5")
+  @Test
+  void nodeWaitsTwiceTheDelayAfterAHandOver() {
+    hearHandOver();
+    assertThat(at(599)).isZero();
+    assertThat(at(600)).isEqualTo(1);
+  }
+
+  @Test
+  void unresponsiveVoterEndsTheLongerWaitAfterAHandOver() {
+    hearHandOver();
+    step.responsive = Set.of("a", "b");
+    assertThat(at(300)).isEqualTo(1);
+  }
+
+  @Test
+  void nodeWithAnOpenCopyWaitsTheUsualDelayAlthoughAllVotersAreResponsive() {
+    step.responsive = Set.of("a", "b", "c");
+    start(CHAIN);
+    receive("a", store("s1", 1, 1));
+    assertThat(at(300)).isEqualTo(1);
+  }
+
+  /** Lets b receive a seal from its leader at time 0, while all nodes are responsive. */
+  private void hearHandOver() {
+    step.responsive = Set.of("a", "b", "c");
+    start(CHAIN);
+    receive("a", store("s1", 1, 1));
+    receive("a", LogMessages.seal("s1"));
   }
 
   @Test

@@ -4,6 +4,7 @@ import io.raftlessons.cluster.log.wire.CopyChange;
 import io.raftlessons.wire.SegmentMessage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /** A step that records what the tested class asks for. */
@@ -21,6 +22,9 @@ final class RecordingStep implements LogStep {
   /** The part of {@link #now} during which the node was paused. */
   long paused;
 
+  /** The nodes that have left no message unanswered for an election timeout. */
+  Set<String> responsive = Set.of();
+
   /** Returns the messages of one kind since the last call, and forgets all messages. */
   List<Sent> take(Predicate<SegmentMessage> kind) {
     List<Sent> found = sent.stream().filter(message -> kind.test(message.message())).toList();
@@ -36,6 +40,11 @@ final class RecordingStep implements LogStep {
   @Override
   public long runningTime() {
     return now - paused;
+  }
+
+  @Override
+  public boolean isResponsive(String node) {
+    return responsive.contains(node);
   }
 
   @Override
