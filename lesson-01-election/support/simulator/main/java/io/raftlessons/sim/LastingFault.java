@@ -75,7 +75,7 @@ public record LastingFault(List<String> majority, String words) {
 
   private static void affect(SimWorld world, String id, Kind kind) {
     if (kind == Kind.DOWN) {
-      world.crash(id);
+      world.keepDown(id);
       return;
     }
     for (String peer : world.ids()) {

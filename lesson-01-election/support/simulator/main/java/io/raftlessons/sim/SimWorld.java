@@ -11,7 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
@@ -56,6 +58,9 @@ public final class SimWorld {
 
   /** The machines that use the id of a server but are not this server, by address. */
   private final Map<String, PeerIdentity> strangers = new TreeMap<>();
+
+  /** The servers that a {@link LastingFault} has crashed, and that never start again. */
+  private final Set<String> keptDown = new TreeSet<>();
 
   private final ReachCounters reach = new ReachCounters();
   private final DecisionFilter decisions = new DecisionFilter();
@@ -230,10 +235,10 @@ public final class SimWorld {
     return wallClockErrors[server];
   }
 
-  /** Starts a server. Does nothing if it is running. */
+  /** Starts a server. Does nothing if it is running, or if a {@link LastingFault} keeps it down. */
   public void start(String id) {
     int i = indexOf(id);
-    if (hosts[i] != null) {
+    if (hosts[i] != null || keptDown.contains(id)) {
       return;
     }
     SimHost host = new SimHost(this, id, i, disks.get(i), random.split(), driftPpm[i]);
@@ -266,6 +271,12 @@ public final class SimWorld {
     cores[i] = null;
     disks.get(i).crash(timeline.now());
     witness.crashed(id);
+  }
+
+  /** Crashes a server for the rest of the run, even if an earlier fault has scheduled its start. */
+  void keepDown(String id) {
+    keptDown.add(id);
+    crash(id);
   }
 
   /** Gives a stopped server an empty disk. */
