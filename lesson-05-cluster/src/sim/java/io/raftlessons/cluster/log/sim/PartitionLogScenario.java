@@ -2,6 +2,7 @@ package io.raftlessons.cluster.log.sim;
 
 import io.raftlessons.cluster.log.LogConfig;
 import io.raftlessons.cluster.log.LogParts;
+import io.raftlessons.cluster.log.Segment;
 import io.raftlessons.sim.Nemesis;
 import io.raftlessons.sim.Scenario;
 import io.raftlessons.sim.SimRandom;
@@ -29,10 +30,19 @@ public final class PartitionLogScenario implements Scenario {
   private static final long FOLLOWING_BOUND = 120_000 * MILLI;
 
   /**
-   * How long a fault may have an effect. A node that was missing joins the next segment, and a
+   * How long a fault usually has an effect. A node that was missing joins the next segment, and a
    * segment lasts at least five seconds. Ten seconds later, a partition returns to its home node.
    */
   private static final long ECHO = 25_000 * MILLI;
+
+  /** The part of {@link #ECHO} in which a leader includes a node that was missing. */
+  private static final long REJOIN = 10_000 * MILLI;
+
+  /**
+   * How long a leader keeps a segment before it retries a node that was too slow. The value is that
+   * of {@code AbstractSequencer.RETRY_AGE_NANOS}.
+   */
+  private static final long RETRY = 30_000 * MILLI;
 
   private static final long CALM = 2_000 * MILLI;
 
@@ -170,7 +180,7 @@ public final class PartitionLogScenario implements Scenario {
     private void checkStability() {
       world.reach().count("long run without faults");
       clients.startSlowly();
-      world.runUntil(world.now() + ECHO);
+      awaitEndOfEcho();
       List<Long> versions = versions();
       world.runUntil(world.now() + CALM);
       if (!versions.equals(versions())) {
@@ -179,6 +189,35 @@ public final class PartitionLogScenario implements Scenario {
       }
       clients.stop();
       checkFollowing();
+    }
+
+    /** Runs until no fault can still make a correct leader open a segment. */
+    private void awaitEndOfEcho() {
+      long end = world.now() + ECHO;
+      List<BooleanSupplier> rejoined =
+          cluster.partitions().stream().map(this::rejoinCondition).toList();
+      world.runUntil(world.now() + REJOIN);
+      if (!rejoined.stream().allMatch(BooleanSupplier::getAsBoolean)) {
+        world.reach().count("node left out as too slow");
+        end += RETRY;
+      }
+      world.runUntil(end);
+    }
+
+    /**
+     * Returns a condition that holds when the copies of all running nodes count in the last
+     * segment. Each copy must also have grown to the LSN that is acknowledged now.
+     */
+    private BooleanSupplier rejoinCondition(PartitionChecks partition) {
+      long acknowledged = partition.acknowledged();
+      return () -> {
+        Segment last = partition.chain().last().orElseThrow();
+        return world.ids().stream()
+            .filter(world::isUp)
+            .map(last.disks()::get)
+            .allMatch(
+                disk -> disk != null && cluster.segment(last.id()).on(disk).tail >= acknowledged);
+      };
     }
 
     private List<Long> versions() {
