@@ -16,8 +16,14 @@ import java.util.function.Supplier;
 
 /** Checks at the end of a run whether the answers that clients got are linearizable. */
 public final class HistoryCheck {
-  /** The budget of a check. The hardest of a thousand runs needed less than a hundredth of it. */
+  /** The usual budget. The hardest of a thousand runs needed less than a hundredth of it. */
   private static final long STEPS = 5_000_000;
+
+  /**
+   * The budget of a check that has no completion to fall back on. A cluster that stalls for seconds
+   * can leave over 30 calls of one key open together, which is too many for {@link #STEPS}.
+   */
+  private static final long STEPS_WITHOUT_COMPLETION = 4 * STEPS;
 
   private HistoryCheck() {}
 
@@ -27,7 +33,7 @@ public final class HistoryCheck {
    * @throws Violation if the history is not linearizable, or if the budget is too small to decide
    */
   public static void check(List<Operation> history, ReachCounters reach) {
-    check(history, reach, Budget.ofSteps(STEPS));
+    check(history, reach, Budget.ofSteps(STEPS_WITHOUT_COMPLETION));
   }
 
   static void check(List<Operation> history, ReachCounters reach, Budget budget) {

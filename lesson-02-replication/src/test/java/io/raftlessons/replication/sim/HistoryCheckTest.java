@@ -11,6 +11,8 @@ import io.raftlessons.replication.keyvalue.wire.Reply;
 import io.raftlessons.sim.ReachCounters;
 import io.raftlessons.sim.Violation;
 import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests how the history of a simulated run is judged. */
@@ -46,6 +48,24 @@ class HistoryCheckTest {
             () -> HistoryCheck.check(afterAPut("1"), new ReachCounters(), Budget.ofSteps(0)))
         .isInstanceOf(Violation.class)
         .hasMessageStartingWith("Linearizable: inconclusive, which is a failure: ");
+  }
+
+  /** The read needs the first write to be the last one, and the search tries that order late. */
+  @Test
+  @Tag("slow")
+  void historyWithManyOverlappingWritesIsDecided() {
+    History history = new History(() -> 0);
+    List<History.Call> writes =
+        IntStream.range(0, 18)
+            .mapToObj(i -> history.call("c" + i, KeyValueCommands.put("x", Integer.toString(i))))
+            .toList();
+    writes.forEach(write -> write.answered(Reply.getDefaultInstance()));
+    history.call("r", KeyValueCommands.get("x")).answered(Reply.newBuilder().setText("0").build());
+    ReachCounters reach = new ReachCounters();
+
+    HistoryCheck.check(history.operations(), reach);
+
+    assertThat(reach.of("history: answered")).isEqualTo(19);
   }
 
   @Test
