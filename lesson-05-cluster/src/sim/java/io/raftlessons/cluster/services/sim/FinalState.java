@@ -14,11 +14,11 @@ import java.util.function.BooleanSupplier;
 /** Reads the state of all objects when all calls have ended, and compares it with the calls. */
 final class FinalState {
   private final ServiceClients clients;
-  private final LimitFailures failures;
+  private final ProgramFailures failures;
   private final SimWorld world;
   private final Map<String, String> states = new TreeMap<>();
 
-  FinalState(ServiceClients clients, LimitFailures failures, SimWorld world) {
+  FinalState(ServiceClients clients, ProgramFailures failures, SimWorld world) {
     this.failures = failures;
     this.clients = clients;
     this.world = world;

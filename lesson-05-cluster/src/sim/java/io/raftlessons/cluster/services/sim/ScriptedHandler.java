@@ -1,8 +1,11 @@
 package io.raftlessons.cluster.services.sim;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftlessons.cluster.services.protocol.Frame;
 import io.raftlessons.cluster.services.protocol.MessageType;
 import io.raftlessons.cluster.services.protocol.wire.Completion;
+import io.raftlessons.cluster.services.protocol.wire.SetStateCommand;
 import io.raftlessons.cluster.services.sim.HandlerContext.Cancelled;
 import io.raftlessons.cluster.services.sim.Program.Kind;
 import io.raftlessons.cluster.services.sim.Program.Step;
@@ -38,9 +41,9 @@ final class ScriptedHandler {
 
   private final LongSupplier clockMillis;
   private final RunLimits limits;
-  private final LimitFailures failures;
+  private final ProgramFailures failures;
 
-  ScriptedHandler(LongSupplier clockMillis, RunLimits limits, LimitFailures failures) {
+  ScriptedHandler(LongSupplier clockMillis, RunLimits limits, ProgramFailures failures) {
     this.failures = failures;
     this.limits = limits;
     this.clockMillis = clockMillis;
@@ -49,6 +52,18 @@ final class ScriptedHandler {
   /** Returns the state of an object: its counter, and the names of the steps that have added. */
   static String read(HandlerContext context) {
     return context.get(COUNT) + "|" + context.get(ADDED);
+  }
+
+  /** Returns whether a command is a write after which its step writes again. */
+  static boolean precedesAnotherWrite(Frame command) {
+    if (command.type() != MessageType.SET_STATE) {
+      return command.type() == MessageType.CLEAR_ALL_STATE;
+    }
+    try {
+      return !SetStateCommand.parseFrom(command.content()).getKey().toStringUtf8().equals(COUNT);
+    } catch (InvalidProtocolBufferException e) {
+      throw new Violation("LogIsReadable", String.valueOf(e));
+    }
   }
 
   /** Holds state for a moment, so that workflows compete for its room, and runs the program. */
@@ -142,7 +157,7 @@ final class ScriptedHandler {
 
   private String scratch(Step step, HandlerContext context) {
     String left = context.get(SCRATCH);
-    // A limit can end a call before that call has cleared its value.
+    // A limit or a kill can end a call before that call has cleared its value.
     if (!failures.mayHaveSkipped(left)) {
       demandEqual(step, "", left);
     }

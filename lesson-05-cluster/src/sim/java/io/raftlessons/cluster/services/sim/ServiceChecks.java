@@ -30,7 +30,7 @@ final class ServiceChecks {
   private final ObjectOrderCheck order;
   private final ApprovalCheck approvals;
   private final AcceptanceCheck acceptance;
-  private final LimitFailures failures;
+  private final ProgramFailures failures;
   private final RaisedLimitsCheck raisedLimits;
 
   /** Hashes of the results and of the invocations, by log index. */
@@ -47,7 +47,7 @@ final class ServiceChecks {
       ReachCounters reach,
       LateMessages late,
       AcceptanceCheck acceptance,
-      LimitFailures failures,
+      ProgramFailures failures,
       RunLimits limits) {
     this.failures = failures;
     this.acceptance = acceptance;
@@ -165,6 +165,8 @@ final class ServiceChecks {
           reach.count("long input: discarded by " + command.getKindCase());
         } else if (id.equals(command.getTold().getId())) {
           failures.ended(before, reply.getText());
+        } else {
+          failures.killed(before);
         }
         suspensions.ended(id);
         late.ended(id);

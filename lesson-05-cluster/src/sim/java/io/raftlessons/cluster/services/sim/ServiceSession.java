@@ -49,7 +49,7 @@ final class ServiceSession implements HandlerContext.Attempt {
 
     RunLimits limits();
 
-    LimitFailures failures();
+    ProgramFailures failures();
 
     /** Returns a value that no other closure returns. */
     String unique();

@@ -237,7 +237,7 @@ final class ServiceStream {
     }
 
     @Override
-    public LimitFailures failures() {
+    public ProgramFailures failures() {
       return services.failures();
     }
 

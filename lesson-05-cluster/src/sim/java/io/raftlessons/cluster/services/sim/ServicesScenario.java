@@ -107,7 +107,7 @@ public final class ServicesScenario implements Scenario {
     private final Deployments deployments;
     private final boolean isTiny;
     private final RunLimits limits;
-    private final LimitFailures failures;
+    private final ProgramFailures failures;
 
     /** The rules that the nodes use until {@link #oldRulesUntil}. */
     private final RuleLevel oldRules;
@@ -149,7 +149,7 @@ public final class ServicesScenario implements Scenario {
       List<Check> all = new ArrayList<>();
       world = new SimWorld(seed, ids, this::start, all);
       logs = new LogChecks(world.reach(), false);
-      failures = new LimitFailures(limits, world.reach());
+      failures = new ProgramFailures(limits, world.reach());
       services = new SimulatedServices(world, random.split(), limits, failures);
       late = new LateMessages(world, random.split(), servers);
       for (Place place : Place.all(partitions)) {

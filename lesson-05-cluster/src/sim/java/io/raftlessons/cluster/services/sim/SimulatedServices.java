@@ -28,7 +28,7 @@ final class SimulatedServices {
   private final SimWorld world;
   private final SimRandom random;
   private final RunLimits limits;
-  private final LimitFailures failures;
+  private final ProgramFailures failures;
   private final double cutProbability;
   private final List<ServiceStream> streams = new ArrayList<>();
   private final Set<String> unreachableFrom = new TreeSet<>();
@@ -49,7 +49,7 @@ final class SimulatedServices {
   /** The service whose answers stop before their end; empty if there is none. */
   private String stalledService = "";
 
-  SimulatedServices(SimWorld world, SimRandom random, RunLimits limits, LimitFailures failures) {
+  SimulatedServices(SimWorld world, SimRandom random, RunLimits limits, ProgramFailures failures) {
     this.failures = failures;
     this.limits = limits;
     this.world = world;
@@ -57,7 +57,7 @@ final class SimulatedServices {
     cutProbability = random.chance(0.7) ? random.nextDouble() * 0.03 : 0;
   }
 
-  LimitFailures failures() {
+  ProgramFailures failures() {
     return failures;
   }
 

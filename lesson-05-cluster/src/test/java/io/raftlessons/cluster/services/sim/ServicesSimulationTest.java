@@ -39,6 +39,11 @@ public class ServicesSimulationTest extends SimulationSuite {
   }
 
   @Test
+  void killedCallMayLeaveOnlyTheFirstOfTwoWrites() {
+    runPinnedSeed(281_555_898_458L, "call killed between two writes");
+  }
+
+  @Test
   void calleeEndsAlthoughItsCallerHasSuspendedAfterARefusal() {
     runPinnedSeed(17_005_482, "full: handler waits for room");
   }
