@@ -7,7 +7,7 @@ import io.raftlessons.cluster.node.Node;
 import io.raftlessons.cluster.node.NodeBuilder;
 import io.raftlessons.cluster.node.RaftParts;
 import io.raftlessons.cluster.node.Resources;
-import io.raftlessons.cluster.node.SimulatedPartitions;
+import io.raftlessons.cluster.node.SimulatedDownloads;
 import io.raftlessons.cluster.partition.PartitionOptions;
 import io.raftlessons.cluster.raft.SharedTransport;
 import io.raftlessons.cluster.router.Router;
@@ -130,6 +130,7 @@ final class ClusterScenario implements Scenario {
     private final SnapshotConfig snapshotConfig;
     private final PartitionOptions partitionOptions;
     private final Map<String, Node> nodes = new TreeMap<>();
+    private final SimulatedDownloads downloads;
     private final Clients clients;
     private final Operator operator;
     private final JumpingClocks clocks;
@@ -148,6 +149,7 @@ final class ClusterScenario implements Scenario {
       checks.add(new ElectionChecks(world.reach()));
       checks.add(logs);
       checks.add(this);
+      downloads = new SimulatedDownloads(nodes, world.reach());
       clients = new Clients(world, random.split(), nodes, reads);
       operator = new Operator(world, random.split(), nodes);
       clocks = new JumpingClocks(world, seed, CLOCK_ERRORS);
@@ -259,8 +261,7 @@ final class ClusterScenario implements Scenario {
                   Optional.empty(),
                   new Resources())
               .build(
-                  (other, progress) ->
-                      SimulatedPartitions.snapshotOf(nodes.get(other), world.reach()),
+                  downloads,
                   (uri, path, id, listener) -> {
                     throw new IllegalStateException("no service is registered");
                   },
@@ -279,6 +280,7 @@ final class ClusterScenario implements Scenario {
     @Override
     public void crashed(String id) {
       nodes.remove(id);
+      downloads.crashed(id);
       if (hasWrongClocks && hasLogTime()) {
         clocks.jumpWhileDown(id);
       }

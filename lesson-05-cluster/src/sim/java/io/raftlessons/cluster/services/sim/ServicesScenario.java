@@ -7,6 +7,7 @@ import io.raftlessons.cluster.node.Node;
 import io.raftlessons.cluster.node.NodeBuilder;
 import io.raftlessons.cluster.node.RaftParts;
 import io.raftlessons.cluster.node.Resources;
+import io.raftlessons.cluster.node.SimulatedDownloads;
 import io.raftlessons.cluster.node.SimulatedPartitions;
 import io.raftlessons.cluster.raft.SharedTransport;
 import io.raftlessons.cluster.router.Router;
@@ -95,6 +96,7 @@ public final class ServicesScenario implements Scenario {
     private final Map<String, SimHost> hosts = new TreeMap<>();
     private final int partitions;
     private final Map<String, Node> servers = new TreeMap<>();
+    private final SimulatedDownloads downloads;
     private final Map<String, ServiceCalls> calls = new TreeMap<>();
 
     private final SimulatedServices services;
@@ -148,6 +150,7 @@ public final class ServicesScenario implements Scenario {
       AcceptanceCheck acceptance = new AcceptanceCheck();
       List<Check> all = new ArrayList<>();
       world = new SimWorld(seed, ids, this::start, all);
+      downloads = new SimulatedDownloads(servers, world.reach());
       logs = new LogChecks(world.reach(), false);
       failures = new ProgramFailures(limits, world.reach());
       services = new SimulatedServices(world, random.split(), limits, failures);
@@ -200,12 +203,7 @@ public final class ServicesScenario implements Scenario {
               Optional.empty(),
               new Resources());
       check(host.id(), builder.machine());
-      Node node =
-          builder.build(
-              (other, progress) ->
-                  SimulatedPartitions.snapshotOf(servers.get(other), world.reach()),
-              services.clientOf(host.id()),
-              observer::failed);
+      Node node = builder.build(downloads, services.clientOf(host.id()), observer::failed);
       logs.restarted(
           host.id(),
           node.log(),
@@ -249,6 +247,7 @@ public final class ServicesScenario implements Scenario {
     public void crashed(String id) {
       hosts.remove(id);
       servers.remove(id);
+      downloads.crashed(id);
 
       calls.remove(id);
       services.serverCrashed(id);
