@@ -28,6 +28,13 @@ class AccessibilityBrowserTest extends SiteInChromium {
         return violations.flatMap(({id, nodes}) => nodes.map(node => `${id}: ${node.target}`));
       }""";
 
+  /**
+   * Waits until CodeMirror has reset its input. CodeMirror does so 20 ms after it gets the focus,
+   * and the reset ends a composition. A browser runs timers of equal length in their order.
+   */
+  private static final String AWAIT_RESET_AFTER_FOCUS =
+      "() => new Promise(resolve => setTimeout(resolve, 20))";
+
   /** Makes the editor narrower, and waits until the browser has reported the new size. */
   private static final String RESIZE_EDITOR =
       """
@@ -226,6 +233,7 @@ class AccessibilityBrowserTest extends SiteInChromium {
 
   /** Types text that an input method has not yet replaced by its final characters. */
   private void compose(String text) {
+    page.evaluate(AWAIT_RESET_AFTER_FOCUS);
     JsonObject composition = new JsonObject();
     composition.addProperty("text", text);
     composition.addProperty("selectionStart", text.length());

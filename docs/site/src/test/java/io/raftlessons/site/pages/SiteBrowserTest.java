@@ -138,6 +138,8 @@ class SiteBrowserTest extends SiteInChromium {
     page.keyboard().type("step.role()");
     page.keyboard().insertText("."); // as from dictation or an input method
     page.keyboard().type("na");
+    // The list follows a key in the next frame, and CodeMirror defers Enter until then.
+    page.evaluate("() => new Promise(resolve => requestAnimationFrame(resolve))");
     assertThat(page.locator(".CodeMirror-hint").first()).containsText("name()");
     page.keyboard().press("Enter");
     page.keyboard().type("; config.electionT");
