@@ -80,7 +80,7 @@ jobs:
       - name: Build the image
         run: |
           (cd ../.. && ./mvnw -Pimage package -DskipTests)
-          docker load --input ../target/raft-lessons-0.19.0-image.tar
+          docker load --input ../target/raft-lessons-0.20.0-image.tar
       - name: Start the cluster
         run: |
           ../cluster certs certs

@@ -25,7 +25,7 @@
     <dependency>
       <groupId>io.raftlessons</groupId>
       <artifactId>lesson-04-snapshots</artifactId>
-      <version>0.19.0</version>
+      <version>0.20.0</version>
     </dependency>
     <!-- The libraries log with slf4j. This provider writes to standard error. -->
     <dependency>
