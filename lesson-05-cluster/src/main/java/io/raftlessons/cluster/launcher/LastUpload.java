@@ -3,6 +3,7 @@ package io.raftlessons.cluster.launcher;
 import io.raftlessons.cluster.admin.ClusterView;
 import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.Settings;
+import io.raftlessons.cluster.diagnosis.ClusterViews;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;

@@ -8,6 +8,8 @@ import io.raftlessons.cluster.config.LocalFiles;
 import io.raftlessons.cluster.config.NodePorts;
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.config.Settings.Listener;
+import io.raftlessons.cluster.diagnosis.ClusterViews;
+import io.raftlessons.cluster.diagnosis.PartitionCopies;
 import io.raftlessons.cluster.node.DirectoryWatch;
 import io.raftlessons.cluster.node.FirstMembers;
 import io.raftlessons.cluster.node.StoppedNode;

@@ -7,6 +7,7 @@ import com.google.common.collect.Comparators;
 import io.raftlessons.cluster.admin.MemberList;
 import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.StopLimits;
+import io.raftlessons.cluster.diagnosis.PartitionCopies;
 import io.raftlessons.runtime.AddressSyntax;
 import io.raftlessons.runtime.Reasons;
 import java.net.URLEncoder;

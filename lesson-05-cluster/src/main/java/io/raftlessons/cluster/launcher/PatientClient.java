@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.launcher;
 
+import io.raftlessons.cluster.diagnosis.Diagnosis;
 import io.raftlessons.cluster.http.AddressRace;
 import io.raftlessons.cluster.http.AdminHttp;
 import io.raftlessons.cluster.http.RequestFailure;
@@ -20,7 +21,7 @@ import java.util.function.Consumer;
  */
 final class PatientClient {
   /** Time within which a healthy node answers. */
-  static final Duration USUAL_LIMIT = Duration.ofSeconds(3);
+  static final Duration USUAL_LIMIT = Diagnosis.USUAL_LIMIT;
 
   /** Time that commands give a node that has missed the usual limit. */
   static final Duration LONG_LIMIT = Duration.ofSeconds(15);

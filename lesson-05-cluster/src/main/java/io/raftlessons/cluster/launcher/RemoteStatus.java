@@ -3,6 +3,9 @@ package io.raftlessons.cluster.launcher;
 import io.raftlessons.cluster.admin.ClusterView;
 import io.raftlessons.cluster.admin.ClusterView.Member;
 import io.raftlessons.cluster.config.Settings.Listener;
+import io.raftlessons.cluster.diagnosis.ClusterViews;
+import io.raftlessons.cluster.diagnosis.Diagnosis;
+import io.raftlessons.cluster.diagnosis.Roster;
 import io.raftlessons.cluster.http.RequestFailure;
 import io.raftlessons.cluster.http.RequestFailure.Kind;
 import io.raftlessons.cluster.text.TerminalText;
@@ -173,7 +176,7 @@ final class RemoteStatus {
             ClusterViews.leader(known),
             List.copyOf(foreign),
             unknown.stream().map(URI::toString).toList(),
-            hasMajority(members, own.keySet(), foreign));
+            Roster.hasMajority(members, own.keySet(), foreign));
     return new Survey(status, failures);
   }
 
@@ -187,18 +190,6 @@ final class RemoteStatus {
                 .filter(view -> clusters.test(view.fingerprint()))
                 .ifPresent(view -> admins.putIfAbsent(view.node(), admin)));
     return admins;
-  }
-
-  /**
-   * Returns whether a majority of the voters answers, and each node of another cluster is a member
-   * that this cluster misses. At most one cluster can fulfil both conditions.
-   */
-  private static boolean hasMajority(List<Member> members, Set<String> own, Set<String> foreign) {
-    List<String> names = members.stream().map(Member::name).toList();
-    List<String> voters = members.stream().filter(Member::votes).map(Member::name).toList();
-    long answering = voters.stream().filter(own::contains).count();
-    return answering > voters.size() / 2
-        && foreign.stream().allMatch(name -> !own.contains(name) && names.contains(name));
   }
 
   /**

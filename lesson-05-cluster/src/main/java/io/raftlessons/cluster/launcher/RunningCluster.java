@@ -9,6 +9,7 @@ import io.raftlessons.cluster.config.LocalFiles;
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.config.StopLimits;
 import io.raftlessons.cluster.control.ControlClient;
+import io.raftlessons.cluster.diagnosis.Diagnosis;
 import io.raftlessons.cluster.http.AdminHttp;
 import io.raftlessons.cluster.http.AdminHttp.AnswerException;
 import io.raftlessons.cluster.http.RequestFailure;
@@ -196,7 +197,7 @@ final class RunningCluster {
 
   private StatusReport oneCluster() {
     StatusReport status = status();
-    Diagnosis.differentClusters(status)
+    Diagnosis.differentClusters(status.roster())
         .ifPresent(
             problem -> {
               throw new CommandException(problem);

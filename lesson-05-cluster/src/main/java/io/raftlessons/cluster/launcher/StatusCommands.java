@@ -4,6 +4,8 @@ import com.google.common.collect.Maps;
 import io.raftlessons.cluster.admin.ClusterView;
 import io.raftlessons.cluster.admin.Health;
 import io.raftlessons.cluster.archive.ArchiveStatus;
+import io.raftlessons.cluster.diagnosis.ClusterViews;
+import io.raftlessons.cluster.diagnosis.Diagnosis;
 import io.raftlessons.cluster.http.AdminHttp;
 import io.raftlessons.cluster.http.AdminJson;
 import io.raftlessons.cluster.http.RequestFailure;
@@ -125,8 +127,8 @@ final class StatusCommands extends BaseCommand {
     List<String> problems =
         new ArrayList<>(
             caughtUp
-                ? Diagnosis.ofMembers(survey.status(), answers, failures)
-                : Diagnosis.of(survey.status(), answers, failures));
+                ? Diagnosis.ofMembers(survey.status().roster(), answers, failures)
+                : Diagnosis.of(survey.status().roster(), answers, failures));
     LaggingMembers lagging =
         LaggingMembers.find(
             answers,

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import io.raftlessons.cluster.admin.ClusterView;
 import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.Settings.Listener;
+import io.raftlessons.cluster.diagnosis.Roster;
 import io.raftlessons.cluster.http.AdminJson;
 import io.raftlessons.cluster.http.RequestFailure;
 import io.raftlessons.cluster.launcher.PatientClient.Reply;
@@ -153,6 +154,14 @@ record StatusReport(
         foreign,
         unknown,
         majority);
+  }
+
+  Roster roster() {
+    List<Roster.Node> asked =
+        nodes.stream()
+            .map(node -> new Roster.Node(node.node(), node.admin(), node.running(), node.end()))
+            .toList();
+    return new Roster(admin.isEmpty(), asked, leader, foreign, unknown, majority);
   }
 
   ObjectNode toJson() {

@@ -4,10 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.cluster.admin.ClusterView;
 import io.raftlessons.cluster.admin.Health;
+import io.raftlessons.cluster.diagnosis.Diagnosis;
+import io.raftlessons.cluster.diagnosis.Diagnosis.Answer;
 import io.raftlessons.cluster.http.AdminJson;
 import io.raftlessons.cluster.http.RequestFailure;
 import io.raftlessons.cluster.http.RequestFailure.Kind;
-import io.raftlessons.cluster.launcher.Diagnosis.Answer;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -63,7 +64,8 @@ class DiagnosisTest {
   }
 
   private List<String> problems() {
-    return Diagnosis.of(AdminJson.MAPPER.readValue(status, StatusReport.class), answers, failures);
+    return Diagnosis.of(
+        AdminJson.MAPPER.readValue(status, StatusReport.class).roster(), answers, failures);
   }
 
   @Test
@@ -278,7 +280,7 @@ class DiagnosisTest {
 
   private List<String> problemsOfMembers() {
     return Diagnosis.ofMembers(
-        AdminJson.MAPPER.readValue(status, StatusReport.class), answers, failures);
+        AdminJson.MAPPER.readValue(status, StatusReport.class).roster(), answers, failures);
   }
 
   @Test

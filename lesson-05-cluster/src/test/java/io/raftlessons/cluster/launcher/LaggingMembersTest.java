@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.cluster.admin.ClusterView;
 import io.raftlessons.cluster.admin.Health;
+import io.raftlessons.cluster.diagnosis.Diagnosis;
 import io.raftlessons.cluster.http.AdminJson;
 import java.time.Duration;
 import java.util.Map;

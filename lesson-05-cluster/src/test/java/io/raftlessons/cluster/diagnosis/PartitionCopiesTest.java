@@ -1,4 +1,4 @@
-package io.raftlessons.cluster.launcher;
+package io.raftlessons.cluster.diagnosis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

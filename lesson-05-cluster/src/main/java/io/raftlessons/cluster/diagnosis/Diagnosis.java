@@ -1,13 +1,15 @@
-package io.raftlessons.cluster.launcher;
+package io.raftlessons.cluster.diagnosis;
 
 import com.google.common.collect.Maps;
 import io.raftlessons.cluster.admin.ClusterView;
 import io.raftlessons.cluster.admin.Health;
+import io.raftlessons.cluster.diagnosis.Roster.Node;
 import io.raftlessons.cluster.http.RequestFailure;
 import io.raftlessons.cluster.http.RequestFailure.Kind;
-import io.raftlessons.cluster.launcher.StatusReport.Node;
 import io.raftlessons.cluster.partition.PartitionStatus;
 import io.raftlessons.cluster.partition.PartitionStatus.Mode;
+import io.raftlessons.runtime.Internal;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -29,7 +31,11 @@ import java.util.stream.Stream;
  * Finds out from the answers of the nodes what is wrong with a cluster, and what to do about it.
  * Each problem is one or two sentences for an operator.
  */
-final class Diagnosis {
+@Internal
+public final class Diagnosis {
+  /** Time within which a healthy node answers. */
+  public static final Duration USUAL_LIMIT = Duration.ofSeconds(3);
+
   /** Clocks may differ by the network's delay; more than this affects the age of stale reads. */
   private static final long MAX_CLOCK_DIFFERENCE_MILLIS = 500;
 
@@ -40,15 +46,15 @@ final class Diagnosis {
    * @param tookMillis how long the answer took. Half of it is the possible error of {@code
    *     aheadMillis}
    */
-  record Answer(ClusterView cluster, Health health, long aheadMillis, long tookMillis) {}
+  public record Answer(ClusterView cluster, Health health, long aheadMillis, long tookMillis) {}
 
-  private final StatusReport status;
+  private final Roster status;
   private final Map<String, Answer> answers;
   private final Map<String, RequestFailure> failures;
   private final List<String> problems = new ArrayList<>();
 
   private Diagnosis(
-      StatusReport status, Map<String, Answer> answers, Map<String, RequestFailure> failures) {
+      Roster status, Map<String, Answer> answers, Map<String, RequestFailure> failures) {
     this.failures = failures;
     this.status = status;
     this.answers = new TreeMap<>(answers);
@@ -58,10 +64,10 @@ final class Diagnosis {
    * Returns all problems; empty if all is well.
    *
    * @param answers the answers by the name of the node; nodes that do not answer are missing
-   * @param failures why nodes have not answered, as in {@link Survey}
+   * @param failures why nodes have not answered, by the name of the node or by an unknown URL
    */
-  static List<String> of(
-      StatusReport status, Map<String, Answer> answers, Map<String, RequestFailure> failures) {
+  public static List<String> of(
+      Roster status, Map<String, Answer> answers, Map<String, RequestFailure> failures) {
     Diagnosis diagnosis = new Diagnosis(status, answers, failures);
     Optional<String> split = differentClusters(status);
     if (split.isPresent()) {
@@ -82,8 +88,8 @@ final class Diagnosis {
    * Returns only the problems that say that a member does not answer or has not caught up. The
    * parameters are those of {@link #of}.
    */
-  static List<String> ofMembers(
-      StatusReport status, Map<String, Answer> answers, Map<String, RequestFailure> failures) {
+  public static List<String> ofMembers(
+      Roster status, Map<String, Answer> answers, Map<String, RequestFailure> failures) {
     Set<String> members =
         ClusterViews.members(Maps.transformValues(answers, Answer::cluster).values()).stream()
             .map(ClusterView.Member::name)
@@ -130,7 +136,7 @@ final class Diagnosis {
   }
 
   /** Returns a problem if the nodes belong to different clusters and none has a majority. */
-  static Optional<String> differentClusters(StatusReport status) {
+  public static Optional<String> differentClusters(Roster status) {
     if (status.foreign().isEmpty() || status.majority()) {
       return Optional.empty();
     }
@@ -171,7 +177,7 @@ final class Diagnosis {
       }
       String number = name.replace("node-", "");
       String reason = node.end().map(end -> " (" + end + ")").orElse("");
-      if (!status.admin().isEmpty()) {
+      if (!status.launched()) {
         add(
             "%s does not answer at %s%s. Check its process, its log and the network",
             name, node.admin(), reason);
@@ -232,7 +238,7 @@ final class Diagnosis {
   }
 
   /** Returns what to do about a node that listens but cannot be asked; empty for other failures. */
-  static Optional<String> advice(Kind failure) {
+  public static Optional<String> advice(Kind failure) {
     return switch (failure) {
       case NO_CONNECTION, CONNECT_TIMEOUT, ERROR -> Optional.empty();
       case SLOW ->
@@ -267,7 +273,7 @@ final class Diagnosis {
     }
     String number = name.replace("node-", "");
     return ". If this lasts, you can restart it, because a majority of the voters answers"
-        + (status.admin().isEmpty()
+        + (status.launched()
             ? ": 'cluster kill %s', then 'cluster start %s'".formatted(number, number)
             : "");
   }
@@ -415,7 +421,7 @@ final class Diagnosis {
   }
 
   private void checkHealth(String name, Answer answer) {
-    if (answer.tookMillis() >= PatientClient.USUAL_LIMIT.toMillis()) {
+    if (answer.tookMillis() >= USUAL_LIMIT.toMillis()) {
       add(
           "%s runs, but is slow: it needed %.1f s to answer. Check the processors, memory and disk of its machine, and the network",
           name, answer.tookMillis() / 1000.0);

@@ -1,4 +1,4 @@
-package io.raftlessons.cluster.launcher;
+package io.raftlessons.cluster.diagnosis;
 
 import io.raftlessons.cluster.admin.ClusterView;
 import io.raftlessons.cluster.admin.ClusterView.Configuration;
@@ -7,6 +7,7 @@ import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.Settings.Listener;
 import io.raftlessons.cluster.partition.PartitionStatus;
 import io.raftlessons.cluster.partition.PartitionStatus.Mode;
+import io.raftlessons.runtime.Internal;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -21,17 +22,18 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Derives the state of a cluster from the views of several nodes. */
-final class ClusterViews {
+@Internal
+public final class ClusterViews {
   private ClusterViews() {}
 
   /** Returns the view of the node that leads in the highest term. */
-  static Optional<ClusterView> leading(Collection<ClusterView> views) {
+  public static Optional<ClusterView> leading(Collection<ClusterView> views) {
     return views.stream()
         .filter(ClusterView::leads)
         .max(Comparator.comparingLong(ClusterView::term));
   }
 
-  static Optional<String> leader(Collection<ClusterView> views) {
+  public static Optional<String> leader(Collection<ClusterView> views) {
     return leading(views).map(ClusterView::node);
   }
 
@@ -39,7 +41,7 @@ final class ClusterViews {
    * Returns the members in the configuration of the leader, because only a node with the votes of a
    * majority leads. Without a leader, uses the newest configuration.
    */
-  static List<Member> members(Collection<ClusterView> views) {
+  public static List<Member> members(Collection<ClusterView> views) {
     return leading(views)
         .map(ClusterView::latestConfiguration)
         .or(
@@ -52,7 +54,7 @@ final class ClusterViews {
   }
 
   /** Returns the names of the voters among {@link #members}. */
-  static Set<String> voters(Collection<ClusterView> views) {
+  public static Set<String> voters(Collection<ClusterView> views) {
     return members(views).stream()
         .filter(Member::votes)
         .map(Member::name)
@@ -60,7 +62,7 @@ final class ClusterViews {
   }
 
   /** Returns the state of each partition on the node that knows its newest epoch, by id. */
-  static Map<Integer, PartitionStatus> partitions(Collection<ClusterView> views) {
+  public static Map<Integer, PartitionStatus> partitions(Collection<ClusterView> views) {
     Map<Integer, PartitionStatus> newest = new TreeMap<>();
     for (ClusterView view : views) {
       for (PartitionStatus partition : view.partitions()) {
@@ -75,7 +77,8 @@ final class ClusterViews {
    *
    * @param isLed whether a node's state of a partition shows that the partition has a leader
    */
-  static Set<Integer> leaderless(Collection<ClusterView> views, Predicate<PartitionStatus> isLed) {
+  public static Set<Integer> leaderless(
+      Collection<ClusterView> views, Predicate<PartitionStatus> isLed) {
     Set<Integer> leaderless = new TreeSet<>(partitions(views).keySet());
     views.stream()
         .flatMap(view -> view.partitions().stream())
@@ -90,7 +93,7 @@ final class ClusterViews {
    * configuration must also contain the addresses of the settings, because after a start at new
    * addresses, the leader needs a moment to update them.
    */
-  static Optional<String> unsettled(
+  public static Optional<String> unsettled(
       ClusterConfig config, Set<Integer> nodes, Map<String, ClusterView> views) {
     List<String> reasons = new ArrayList<>();
     for (int node : new TreeSet<>(nodes)) {
@@ -137,7 +140,7 @@ final class ClusterViews {
   }
 
   /** Returns whether the partition leaders are balanced among the reachable voters. */
-  static boolean areSpread(Map<String, ClusterView> views) {
+  public static boolean areSpread(Map<String, ClusterView> views) {
     LongSummaryStatistics led =
         voters(views.values()).stream()
             .filter(views::containsKey)

@@ -1,8 +1,9 @@
-package io.raftlessons.cluster.launcher;
+package io.raftlessons.cluster.diagnosis;
 
 import io.raftlessons.cluster.admin.ClusterView;
 import io.raftlessons.cluster.partition.PartitionStatus;
 import io.raftlessons.cluster.partition.PartitionStatus.SegmentStatus;
+import io.raftlessons.runtime.Internal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -17,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * removed, the partitions first begin new segments on the present members. Then the nodes take
  * snapshots if older records have too few copies.
  */
-final class PartitionCopies {
+@Internal
+public final class PartitionCopies {
   private PartitionCopies() {}
 
   /**
@@ -25,7 +27,7 @@ final class PartitionCopies {
    *
    * @param answers the answers to {@code GET /cluster}, by node
    */
-  static Optional<String> incomplete(Map<String, ClusterView> answers) {
+  public static Optional<String> incomplete(Map<String, ClusterView> answers) {
     return missing(answers).entrySet().stream()
         .map(node -> node.getKey() + " does not store the partitions " + node.getValue())
         .findFirst()
@@ -36,7 +38,7 @@ final class PartitionCopies {
    * Returns the partitions whose new records a voter does not store yet, by the name of the voter.
    * Voters that do not answer are left out.
    */
-  static Map<String, List<Integer>> missing(Map<String, ClusterView> answers) {
+  public static Map<String, List<Integer>> missing(Map<String, ClusterView> answers) {
     Set<String> voters = ClusterViews.voters(answers.values());
     voters.retainAll(answers.keySet());
     Map<String, List<Integer>> missing = new TreeMap<>();
@@ -57,7 +59,7 @@ final class PartitionCopies {
    * @param removed the name of the removed node; "" if none was removed
    * @param answers the answers to {@code GET /cluster}, by node
    */
-  static Optional<String> obstacle(String removed, Map<String, ClusterView> answers) {
+  public static Optional<String> obstacle(String removed, Map<String, ClusterView> answers) {
     Map<String, ClusterView> views = new TreeMap<>(answers);
     views.remove(removed);
     Map<Integer, PartitionStatus> newest = ClusterViews.partitions(views.values());
