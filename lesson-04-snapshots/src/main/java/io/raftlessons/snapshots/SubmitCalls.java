@@ -90,9 +90,28 @@ final class SubmitCalls {
     return !unsent.isEmpty();
   }
 
-  /** Returns the oldest call that needs an attempt; null if there is none. */
+  /**
+   * Returns the oldest call that needs an attempt; null if there is none. Withdraws the older calls
+   * whose callers have ended the future, for example with {@code cancel} or {@code orTimeout}.
+   */
   @Nullable Call nextUnsent() {
-    return unsent.isEmpty() ? null : unsent.first();
+    while (!unsent.isEmpty()) {
+      Call oldest = unsent.first();
+      if (!oldest.future().isDone()) {
+        return oldest;
+      }
+      withdraw(oldest);
+    }
+    return null;
+  }
+
+  /** Withdraws all unsent calls whose callers have ended the future. */
+  void withdrawAbandoned() {
+    unsent.stream().filter(call -> call.future().isDone()).toList().forEach(this::withdraw);
+  }
+
+  private void withdraw(Call call) {
+    end(call, () -> {}); // The future has its outcome already.
   }
 
   /** Notes that an attempt of a call may reach the log. */
