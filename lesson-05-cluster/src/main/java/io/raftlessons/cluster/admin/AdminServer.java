@@ -255,10 +255,13 @@ public final class AdminServer implements AutoCloseable {
     json(request, body);
   }
 
-  /** Answers in the form that Restate's tools wait for. */
+  /** Answers in the form that Restate's tools wait for, or with 503 if no leader is known. */
   private void clusterHealth(Context request) {
-    ObjectNode body = JSON.createObjectNode();
     ClusterView cluster = node.cluster();
+    if (cluster.leader().isEmpty()) {
+      throw new HttpResponseException(503, ErrorJson.NO_LEADER);
+    }
+    ObjectNode body = JSON.createObjectNode();
     body.put("cluster_name", cluster.clusterName());
     var members = body.putObject("metadata_cluster_health").putArray("members");
     int count = cluster.committedConfiguration().members().size();

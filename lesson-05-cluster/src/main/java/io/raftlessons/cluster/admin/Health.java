@@ -42,6 +42,9 @@ public record Health(
     @JsonInclude(Include.NON_ABSENT) Optional<CatchUpStatus> catchingUp,
     @JsonInclude(Include.NON_ABSENT) Optional<JournalReport> journals,
     @JsonInclude(Include.NON_ABSENT) Optional<String> numRetained) {
+  /** The {@link #status} of a node that can serve clients. */
+  public static final String OK = "ok";
+
   /**
    * Space on the disk with the node's data.
    *

@@ -149,10 +149,39 @@ final class InvocationAdmin {
         404, "invocation " + id + " is unknown, or its output has expired");
   }
 
+  /** Returns the action of a request, or throws if the action or its sender is not allowed. */
+  private static String action(Context ctx) {
+    ServiceAdmin.refusePages(ctx);
+    String action = ctx.pathParam("action");
+    if (!ACTIONS.containsKey(action)) {
+      throw new ServiceCallException(404, "there is no action " + action + " for invocations");
+    }
+    return action;
+  }
+
+  /**
+   * Returns whether an action ends calls. The machine accepts it also for a call that has ended.
+   */
+  private static boolean endsCalls(String action) {
+    return action.equals("cancel") || action.equals("kill");
+  }
+
+  private boolean isKnownToHaveEnded(String id) {
+    // A node that is catching up cannot read yet, but can still pass the change on to the leader.
+    return ServiceAdmin.await(
+        calls.read(id, machine -> machine.hasEnded(id)).exceptionally(failure -> false));
+  }
+
   private void changeOne(Context ctx) {
-    ServiceReply reply = ServiceAdmin.await(change(ctx, ctx.pathParam("id")));
+    String action = action(ctx);
+    String id = ctx.pathParam("id");
+    if (endsCalls(action) && isKnownToHaveEnded(id)) {
+      AdminServer.json(ctx, ServiceAdmin.unchanged("invocation " + id + " has already ended"));
+      return;
+    }
+    ServiceReply reply = ServiceAdmin.await(change(ctx, id));
     ObjectNode answer = done(ctx);
-    if (ctx.pathParam("action").equals(RESTART)) {
+    if (action.equals(RESTART)) {
       answer
           .put("new_invocation_id", reply.getId())
           .put("message", "restarted as " + reply.getId());
@@ -167,29 +196,38 @@ final class InvocationAdmin {
   }
 
   private void changeAll(Context ctx) {
-    if (ctx.queryParam("target") == null && ctx.queryParam("status") == null) {
+    String action = action(ctx);
+    String target = ctx.queryParam("target");
+    if (target == null && ctx.queryParam("status") == null) {
       throw new ServiceCallException(400, "add ?target=SERVICE or ?status=STATUS to the path");
     }
-    String action = ctx.pathParam("action");
+    List<Invocation> found =
+        find(ctx, action.equals("purge") || action.equals(RESTART)).complete().stream()
+            .filter(call -> !(endsCalls(action) && call.hasEnded()))
+            .toList();
+    if (found.isEmpty()) {
+      if (target != null) {
+        ServiceAdmin.requireRegistered(calls, target.split("/", -1)[0]);
+      }
+      AdminServer.json(ctx, ServiceAdmin.unchanged("there is no matching call to " + action));
+      return;
+    }
     List<CompletableFuture<String>> problems = new ArrayList<>();
-    for (Invocation call : find(ctx, action.equals("purge") || action.equals(RESTART)).complete()) {
+    for (Invocation call : found) {
       problems.add(
           change(ctx, call.id())
               .handle((reply, failure) -> failure == null ? "" : reason(failure)));
     }
     List<String> failed =
         problems.stream().map(ServiceAdmin::await).filter(text -> !text.isEmpty()).toList();
-    ObjectNode answer = done(ctx);
-    answer.put(
-        "message",
-        String.format(
-            Locale.ROOT,
-            "%s (%d of %d calls)%s",
-            answer.path("message").asString(),
-            problems.size() - failed.size(),
-            problems.size(),
-            failed.isEmpty() ? "" : ": " + failed.get(0)));
-    AdminServer.json(ctx, answer);
+    String count =
+        String.format(Locale.ROOT, "%d of %d calls", found.size() - failed.size(), found.size());
+    if (!failed.isEmpty()) {
+      // After 503, a command would repeat the request, and restart the other calls a second time.
+      throw new ServiceCallException(
+          409, "%s has succeeded for only %s: %s".formatted(action, count, failed.get(0)));
+    }
+    AdminServer.json(ctx, done(ctx).put("message", ACTIONS.get(action) + " (" + count + ")"));
   }
 
   private static String reason(Throwable failure) {
@@ -198,7 +236,6 @@ final class InvocationAdmin {
   }
 
   private CompletableFuture<ServiceReply> change(Context ctx, String id) {
-    ServiceAdmin.refusePages(ctx);
     String action = ctx.pathParam("action");
     ServiceCommand.Builder command = ServiceCommand.newBuilder();
     switch (action) {
@@ -219,8 +256,7 @@ final class InvocationAdmin {
       case RESTART -> {
         return restart(id, ctx.queryParam("from"));
       }
-      default ->
-          throw new ServiceCallException(404, "there is no action " + action + " for invocations");
+      default -> throw new IllegalArgumentException("unchecked action " + action);
     }
     return calls.append(command.build(), ServiceAdmin.TIMEOUT_NANOS);
   }

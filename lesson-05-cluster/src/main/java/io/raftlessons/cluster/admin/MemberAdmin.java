@@ -8,8 +8,10 @@ import io.javalin.http.Handler;
 import io.javalin.http.HttpResponseException;
 import io.raftlessons.cluster.backup.BackupWriter;
 import io.raftlessons.cluster.config.ClusterIdentity;
+import io.raftlessons.cluster.config.Settings.Listener;
 import io.raftlessons.cluster.config.StopLimits;
 import io.raftlessons.cluster.http.AdminJson;
+import io.raftlessons.cluster.http.ErrorJson;
 import io.raftlessons.cluster.operator.NodeCalls;
 import io.raftlessons.cluster.operator.OperatorClient;
 import io.raftlessons.cluster.operator.OperatorException;
@@ -50,8 +52,9 @@ import tools.jackson.databind.node.ObjectNode;
  * The parameter {@code seconds} limits the time, and a change with {@code if_index} fails if the
  * configuration has another index. A change that would leave no reachable quorum gets 409, unless
  * it has the parameter {@code force}. The answer to a change contains a {@code message} for the
- * user, a {@code warning} if too few voters are left for {@code default-replication}, and a {@code
- * problem} if the outcome is not the one that was asked for.
+ * user, and a {@code warning} if too few voters are left for {@code default-replication}. If the
+ * outcome is not the one that was asked for, the answer is an error that also has a {@code
+ * problem}.
  */
 public final class MemberAdmin implements AdminRoutes {
   /** Each request occupies a thread of the admin server until the leader has answered. */
@@ -106,7 +109,11 @@ public final class MemberAdmin implements AdminRoutes {
 
   private Handler answer(Semaphore free, Question question) {
     return atLeader(
-        free, (request, leader) -> AdminServer.json(request, question.ask(request, leader)));
+        free,
+        (request, leader) -> {
+          ObjectNode answer = question.ask(request, leader);
+          AdminServer.json(request.status(answer.path("code").asInt(200)), answer);
+        });
   }
 
   private Handler atLeader(Semaphore free, Work work) {
@@ -305,8 +312,10 @@ public final class MemberAdmin implements AdminRoutes {
     return JSON.createObjectNode().put("message", text);
   }
 
+  /** Returns an error. Its status is not 503, after which a command would repeat the request. */
   private static ObjectNode problem(String text) {
-    return JSON.createObjectNode().put("problem", text);
+    ObjectNode error = (ObjectNode) JSON.readTree(ErrorJson.of(409, text, Listener.ADMIN.label()));
+    return error.put("problem", text);
   }
 
   private static ObjectNode snapshot(Context request, OperatorClient leader)
@@ -320,11 +329,9 @@ public final class MemberAdmin implements AdminRoutes {
             taken.getIndex(),
             taken.getSize());
     if (!taken.getNotArchived().isEmpty()) {
-      return message(snapshot)
-          .put(
-              "problem",
-              "the snapshot was taken, but it could not be uploaded to %s: %s. The node will try again"
-                  .formatted(taken.getArchive(), taken.getNotArchived()));
+      return problem(
+          "%s, was taken, but it could not be uploaded to %s: %s. The node will try again"
+              .formatted(snapshot, taken.getArchive(), taken.getNotArchived()));
     }
     ObjectNode answer =
         message(

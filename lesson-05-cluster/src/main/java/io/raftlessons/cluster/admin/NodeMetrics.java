@@ -75,8 +75,8 @@ public final class NodeMetrics implements AutoCloseable {
         () -> node.cluster().snapshotsSending().size());
     gauge(
         "raft.problems",
-        "number of problems that GET /health lists",
-        () -> node.health().problems().size());
+        "number of problems that GET /health lists, plus 1 if its status is not ok",
+        () -> countProblems(node.health()));
     gauge(
         "raft.full.ratio",
         "how full the memory of the cluster is; from 1 on, it accepts no more data",
@@ -172,6 +172,10 @@ public final class NodeMetrics implements AutoCloseable {
           "role",
           role);
     }
+  }
+
+  private static int countProblems(Health health) {
+    return health.problems().size() + (health.status().equals(Health.OK) ? 0 : 1);
   }
 
   private void gauge(String name, String what, Supplier<Number> value, String... tags) {

@@ -222,13 +222,23 @@ public final class ServiceAdmin implements AdminRoutes {
   }
 
   private void service(Context ctx) {
-    ServiceDirectory directory = await(calls.latestDirectory());
-    ServiceDirectory.Entry entry = directory.services().get(ctx.pathParam("name"));
+    AdminServer.json(ctx, ServiceJson.service(requireRegistered(calls, ctx.pathParam("name"))));
+  }
+
+  /** Returns the service with this name, or throws an exception with status 404. */
+  static ServiceDirectory.Entry requireRegistered(ServiceCalls calls, String service) {
+    ServiceDirectory.Entry entry = await(calls.latestDirectory()).services().get(service);
     if (entry == null) {
-      throw new ServiceCallException(
-          404, "service " + ctx.pathParam("name") + " is not registered");
+      throw new ServiceCallException(404, "service " + service + " is not registered");
     }
-    AdminServer.json(ctx, ServiceJson.service(entry));
+    return entry;
+  }
+
+  /** Returns the answer to a change that finds nothing to do, for example because it is a retry. */
+  static ObjectNode unchanged(String reason) {
+    return JsonMapper.shared()
+        .createObjectNode()
+        .put("message", reason + ", so nothing was changed");
   }
 
   private ServiceReply append(ServiceCommand.Builder command) {

@@ -13,6 +13,7 @@ import io.raftlessons.cluster.services.wire.ClearState;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.replication.keyvalue.PersistentMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import tools.jackson.core.JacksonException;
@@ -41,31 +42,41 @@ final class StateAdmin {
     config.routes.delete("/state", this::clear);
   }
 
-  private void show(Context ctx) {
+  /** Returns the objects that the query chooses, in the order of their ids. */
+  private Answers<Map.Entry<ObjectId, VirtualObject>> find(Context ctx) {
     String service = ctx.queryParam("service");
     String key = ctx.queryParam("key");
-    ObjectNode answer = JSON.createObjectNode();
-    ArrayNode objects = answer.putArray("objects");
     Answers<PersistentMap<ObjectId, VirtualObject>> all =
         ServiceAdmin.await(calls.readAll(machine -> List.of(machine.objects())));
     SortedMap<ObjectId, VirtualObject> sorted = new TreeMap<>();
-    all.found().forEach(part -> part.forEach(entry -> sorted.put(entry.key(), entry.value())));
-    sorted.forEach(
-        (id, object) -> {
-          if ((service == null || id.service().equals(service))
-              && (key == null || id.key().equals(key))) {
-            ObjectNode one =
-                objects
-                    .addObject()
-                    .put("service", id.service())
-                    .put("key", id.key())
-                    .put("bytes", object.weight());
-            if (key != null) {
-              addValues(object, one);
-            }
-          }
-        });
-    AdminServer.json(ctx, ServiceJson.withMissingPartitions(answer, all));
+    for (PersistentMap<ObjectId, VirtualObject> partition : all.found()) {
+      for (PersistentMap.Entry<ObjectId, VirtualObject> object : partition) {
+        ObjectId id = object.key();
+        if ((service == null || id.service().equals(service))
+            && (key == null || id.key().equals(key))) {
+          sorted.put(id, object.value());
+        }
+      }
+    }
+    return new Answers<>(List.copyOf(sorted.entrySet()), all.silent());
+  }
+
+  private void show(Context ctx) {
+    ObjectNode answer = JSON.createObjectNode();
+    ArrayNode objects = answer.putArray("objects");
+    Answers<Map.Entry<ObjectId, VirtualObject>> chosen = find(ctx);
+    for (Map.Entry<ObjectId, VirtualObject> object : chosen.found()) {
+      ObjectNode one =
+          objects
+              .addObject()
+              .put("service", object.getKey().service())
+              .put("key", object.getKey().key())
+              .put("bytes", object.getValue().weight());
+      if (ctx.queryParam("key") != null) {
+        addValues(object.getValue(), one);
+      }
+    }
+    AdminServer.json(ctx, ServiceJson.withMissingPartitions(answer, chosen));
   }
 
   private static void addValues(VirtualObject object, ObjectNode json) {
@@ -99,6 +110,11 @@ final class StateAdmin {
     String key = ctx.queryParam("key");
     if (service == null) {
       throw new ServiceCallException(400, "add ?service=SERVICE to the path");
+    }
+    if (find(ctx).complete().isEmpty()) {
+      ServiceAdmin.requireRegistered(calls, service);
+      AdminServer.json(ctx, ServiceAdmin.unchanged("there is no such state"));
+      return;
     }
     ServiceAdmin.await(
         calls.append(

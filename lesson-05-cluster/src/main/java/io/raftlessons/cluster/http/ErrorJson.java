@@ -6,6 +6,10 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Builds the JSON body of every error answer: {@code {"code","message","source"}}. */
 public final class ErrorJson {
+  /** The message of a health check that fails because the node has no contact with a majority. */
+  public static final String NO_LEADER =
+      "this node knows no leader, so the cluster may have no quorum. 'cluster doctor' says what to do";
+
   private ErrorJson() {}
 
   /**

@@ -40,7 +40,7 @@ public final class QueueDeadline {
   }
 
   /** Returns whether this node knows the Raft leader, and notes the time if it does. */
-  boolean observeLeader() {
+  public boolean observeLeader() {
     boolean isKnown = knowsLeader.getAsBoolean();
     if (isKnown) {
       leaderSeen();

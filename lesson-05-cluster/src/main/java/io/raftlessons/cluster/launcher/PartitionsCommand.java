@@ -1,9 +1,11 @@
 package io.raftlessons.cluster.launcher;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.raftlessons.cluster.admin.ClusterView;
 import io.raftlessons.cluster.http.AdminJson;
 import io.raftlessons.cluster.partition.PartitionStatus;
 import io.raftlessons.cluster.partition.PartitionStatus.SegmentStatus;
+import io.raftlessons.cluster.text.TerminalText;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -29,61 +31,71 @@ final class PartitionsCommand extends BaseCommand {
               description = "The number of a partition, from 0.")
           @Nullable Integer partition,
       @Option(names = "--json", description = PRINT_JSON) boolean json) {
+    RunningCluster cluster = cluster();
+    StatusReport status = cluster.status();
+    Map<String, ClusterView> views = cluster.views(status);
     List<Row> rows = new ArrayList<>();
-    cluster()
-        .views()
-        .forEach((node, view) -> view.partitions().forEach(one -> rows.add(new Row(node, one))));
+    views.forEach((node, view) -> view.partitions().forEach(one -> rows.add(new Row(node, one))));
+    if (rows.isEmpty()) {
+      throw new CommandException("no node answers: 'cluster status' shows which nodes are down");
+    }
     rows.sort(Comparator.comparingInt(row -> row.state().id()));
-    String nobody = "no node answers: 'cluster status' shows which nodes are down";
     if (partition != null) {
-      int last = rows.isEmpty() ? -1 : rows.get(rows.size() - 1).state().id();
+      int last = rows.get(rows.size() - 1).state().id();
       rows.removeIf(row -> row.state().id() != partition);
       if (rows.isEmpty()) {
         throw new CommandException(
-            last < 0
-                ? nobody
-                : String.format(
-                    Locale.ROOT, "there is no partition %d; the last one is %d", partition, last));
+            String.format(
+                Locale.ROOT, "there is no partition %d; the last one is %d", partition, last));
       }
     }
+    List<String> silent =
+        status.nodes().stream()
+            .map(StatusReport.Node::node)
+            .filter(node -> !views.containsKey(node))
+            .toList();
     if (json) {
-      JsonNode all = AdminJson.MAPPER.valueToTree(Map.of("partitions", rows));
+      JsonNode all = AdminJson.MAPPER.valueToTree(new Report(rows, silent));
       out().println(all.toPrettyString());
-    } else if (partition != null) {
-      out().print(segments(rows));
-    } else if (rows.isEmpty()) {
-      out().println(nobody);
-    } else {
-      Table table =
-          new Table(
-              "P-ID",
-              "NODE",
-              "MODE",
-              "STATUS",
-              "LEADER",
-              "EPOCH",
-              "APPLIED-LSN",
-              "PERSISTED-LSN",
-              "ARCHIVED-LSN",
-              "LAST-UPDATE",
-              "ATTEMPTS");
-      for (Row row : rows) {
-        PartitionStatus state = row.state();
-        table.row(
-            state.id(),
-            row.node(),
-            state.mode(),
-            state.status(),
-            state.leader(),
-            state.epoch(),
-            state.appliedLsn(),
-            state.persistedLsn(),
-            state.archivedLsn(),
-            state.ageMillis() + " ms ago",
-            state.attempts());
-      }
-      out().print(table);
+      return;
     }
+    out().print(partition == null ? overview(rows) : segments(rows));
+    silent.forEach(node -> out().printf("%s does not answer%n", TerminalText.line(node)));
+  }
+
+  /** The output of {@code --json}. */
+  private record Report(List<Row> partitions, List<String> silentNodes) {}
+
+  private static Table overview(List<Row> rows) {
+    Table table =
+        new Table(
+            "P-ID",
+            "NODE",
+            "MODE",
+            "STATUS",
+            "LEADER",
+            "EPOCH",
+            "APPLIED-LSN",
+            "PERSISTED-LSN",
+            "ARCHIVED-LSN",
+            "LAST-UPDATE",
+            "ATTEMPTS");
+    for (Row row : rows) {
+      PartitionStatus state = row.state();
+      table.row(
+          state.id(),
+          row.node(),
+          state.mode(),
+          state.status(),
+          state.leader(),
+          state.epoch(),
+          state.appliedLsn(),
+          state.persistedLsn(),
+          state.archivedLsn(),
+          state.ageMillis() + " ms ago",
+          state.attempts());
+    }
+    return table;
   }
 
   /** The state of a partition on a node. */

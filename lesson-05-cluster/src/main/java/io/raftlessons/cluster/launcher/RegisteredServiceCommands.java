@@ -42,7 +42,7 @@ final class RegisteredServiceCommands extends BaseCommand {
       @Option(names = "--clear", description = "Delete this state. No call may use it.")
           boolean clear,
       @Option(names = "--json", description = PRINT_JSON) boolean json) {
-    if (what != null) {
+    if (what != null || clear) {
       state(what, service, key, clear, json);
       return;
     }
@@ -71,8 +71,12 @@ final class RegisteredServiceCommands extends BaseCommand {
   }
 
   private void state(
-      String what, @Nullable String service, @Nullable String key, boolean clear, boolean json) {
-    if (!what.equals("state") || (clear && service == null)) {
+      @Nullable String what,
+      @Nullable String service,
+      @Nullable String key,
+      boolean clear,
+      boolean json) {
+    if (!"state".equals(what) || (clear && service == null)) {
       throw new CommandException(
           "the command must be like: cluster services state Orders 7 --clear");
     }
@@ -87,9 +91,9 @@ final class RegisteredServiceCommands extends BaseCommand {
     if (json || (key != null && !table.isEmpty())) {
       out().println(answer.toPrettyString());
     } else {
-      out().print(table.isEmpty() ? "there is no such state\n" : table);
-      warnIfIncomplete(answer);
+      out().print(table.isEmpty() && isComplete(answer) ? "there is no such state\n" : table);
     }
+    requireComplete(answer);
   }
 
   /** The options that change calls. */
@@ -179,11 +183,11 @@ final class RegisteredServiceCommands extends BaseCommand {
     if (json) {
       out().println(answer.toPrettyString());
     } else if (id == null) {
-      list(answer.path("invocations"), answer.path("silent_partitions").isEmpty());
-      warnIfIncomplete(answer);
+      list(answer.path("invocations"), isComplete(answer));
     } else {
       show(answer);
     }
+    requireComplete(answer);
   }
 
   /** Changes calls or state, and prints the node's message, which may contain a user's text. */
@@ -195,9 +199,15 @@ final class RegisteredServiceCommands extends BaseCommand {
     return value == null ? "" : name + "=" + URLEncoder.encode(value, StandardCharsets.UTF_8) + "&";
   }
 
-  private void warnIfIncomplete(JsonNode answer) {
-    for (JsonNode partition : answer.path("silent_partitions")) {
-      out().printf("partition %s did not answer, so this list may be incomplete%n", partition);
+  private static boolean isComplete(JsonNode answer) {
+    return answer.path("silent_partitions").isEmpty();
+  }
+
+  private static void requireComplete(JsonNode answer) {
+    if (!isComplete(answer)) {
+      throw new CommandException(
+          "the partitions %s did not answer, so this list may be incomplete. 'cluster doctor' says why"
+              .formatted(answer.path("silent_partitions")));
     }
   }
 

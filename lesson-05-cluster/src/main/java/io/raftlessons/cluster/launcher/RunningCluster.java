@@ -269,8 +269,13 @@ final class RunningCluster {
 
   /** Returns the views of all nodes that answer, by the name of the node. */
   Map<String, ClusterView> views() {
+    return views(status());
+  }
+
+  /** Returns the views like {@link #views()}, and asks only the nodes that run in this report. */
+  Map<String, ClusterView> views(StatusReport status) {
     Map<String, ClusterView> views = new TreeMap<>();
-    admins(status())
+    admins(status)
         .forEach(
             (name, node) ->
                 ask(node, "/cluster", ClusterView.class).ifPresent(view -> views.put(name, view)));

@@ -14,6 +14,7 @@ import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.ClusterIdentity;
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.partition.CatchUpStatus;
+import io.raftlessons.cluster.partition.PartitionStatus;
 import io.raftlessons.cluster.raft.MemberNames;
 import io.raftlessons.cluster.security.ClusterTls;
 import io.raftlessons.cluster.security.ReachablePorts;
@@ -93,7 +94,17 @@ record RaftView(
         new Configuration(configuration.committedIndex(), members(configuration.committed())),
         new Log(at.lastLogIndex(), at.commitIndex(), at.lastApplied(), snapshotIndex()),
         sending,
-        node.partitions().status());
+        partitions(node.partitions().status(), !now.leader().isEmpty()));
+  }
+
+  /**
+   * Returns the partitions as operators see them. A node that is cut off has applied all records
+   * that it knows of, but must not call its partitions active.
+   */
+  static List<PartitionStatus> partitions(List<PartitionStatus> own, boolean knowsRaftLeader) {
+    return own.stream()
+        .map(one -> knowsRaftLeader && one.leader().isPresent() ? one : one.withoutContact())
+        .toList();
   }
 
   private long snapshotIndex() {
@@ -104,7 +115,7 @@ record RaftView(
   public Health health() {
     Optional<CatchUpStatus> catchingUp = node.partitions().catchingUp();
     return new Health(
-        notReady().orElse("ok"),
+        notReady().orElse(Health.OK),
         name(),
         System.currentTimeMillis(),
         snapshotIndex(),

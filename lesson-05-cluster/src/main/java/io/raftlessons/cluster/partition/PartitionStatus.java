@@ -100,6 +100,25 @@ public record PartitionStatus(
     }
   }
 
+  /** Returns this state for a node that knows no leader of the partition or of the Raft group. */
+  public PartitionStatus withoutContact() {
+    return new PartitionStatus(
+        id,
+        mode,
+        mode == Mode.OPENING ? status : "no leader known",
+        leader,
+        epoch,
+        committedLsn,
+        appliedLsn,
+        persistedLsn,
+        archivedLsn,
+        atMillis,
+        segments,
+        attempts,
+        openings,
+        waitingMillis);
+  }
+
   public long ageMillis() {
     return new Age().convert(atMillis);
   }

@@ -177,6 +177,15 @@ class AdminServerTest {
   }
 
   @Test
+  void nodeWithoutALeaderReportsNoHealthyCluster() throws Exception {
+    String problems = "raft_problems{cluster_name=\"test\",node_name=\"node-1\"} ";
+    assertThat(send("GET", "/metrics").body()).contains(problems + "0.0");
+    node.state("follower", 8, Optional.empty());
+    assertError(send("GET", "/cluster-health"), 503, "knows no leader");
+    assertThat(send("GET", "/metrics").body()).contains(problems + "1.0");
+  }
+
+  @Test
   void metricsShowTheCurrentState() throws Exception {
     HttpResponse<String> response = send("GET", "/metrics");
     assertThat(response.headers().firstValue("content-type").orElseThrow())

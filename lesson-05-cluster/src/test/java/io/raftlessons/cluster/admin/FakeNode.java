@@ -61,7 +61,7 @@ public final class FakeNode implements NodeView {
   @Override
   public Health health() {
     return new Health(
-        "ok",
+        notReady().orElse("ok"),
         "node-1",
         System.currentTimeMillis(),
         snapshot,

@@ -10,6 +10,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.raftlessons.cluster.config.ClusterIdentity;
 import io.raftlessons.cluster.config.StopLimits;
+import io.raftlessons.cluster.http.AdminJson;
 import io.raftlessons.cluster.http.HttpSecurity;
 import io.raftlessons.cluster.http.LocalHttp;
 import io.raftlessons.cluster.operator.NodeCalls;
@@ -68,6 +69,9 @@ class MemberAdminTest {
     /** The number of pieces after which the connection breaks. */
     volatile long pieces = Long.MAX_VALUE;
 
+    /** Why a snapshot was not uploaded; "" if it was. */
+    volatile String uploadFailure = "";
+
     volatile Duration limit = Duration.ZERO;
     final List<Message> requests = new CopyOnWriteArrayList<>();
 
@@ -83,7 +87,8 @@ class MemberAdminTest {
                 .iterator();
       }
       if ("TakeSnapshot".equals(method.getBareMethodName())) {
-        SnapshotTaken taken = SnapshotTaken.newBuilder().setId("1-1-1").build();
+        SnapshotTaken taken =
+            SnapshotTaken.newBuilder().setId("1-1-1").setNotArchived(uploadFailure).build();
         return (Iterator<A>)
             List.of(Answer.newBuilder().setSnapshotTaken(taken).build()).iterator();
       }
@@ -136,6 +141,15 @@ class MemberAdminTest {
     assertThat(calls.requests)
         .containsExactly(Question.newBuilder().setCluster(7).setManual(true).build());
     assertThat(calls.limit).isGreaterThan(Duration.ofDays(1));
+  }
+
+  @Test
+  void snapshotThatWasNotUploadedIsAnErrorWithAProblem() throws Exception {
+    calls.uploadFailure = "the store is down";
+    HttpResponse<InputStream> answer = post("/snapshots");
+    assertThat(answer.statusCode()).isEqualTo(409);
+    assertThat(AdminJson.MAPPER.readTree(answer.body()).path("problem").asString())
+        .contains("snapshot 1-1-1", "the store is down");
   }
 
   @AfterEach

@@ -55,6 +55,7 @@ class ServiceAdminTest {
     "PATCH, /invocations/inv_1/cancel",
     "PATCH, /invocations/inv_1/kill",
     "PATCH, /invocations/inv_1/pause",
+    "PATCH, /invocations/pause?status=running",
     "DELETE, /state?service=Greeter"
   })
   void webPageCannotChangeServices(String method, String path) throws Exception {
@@ -68,13 +69,50 @@ class ServiceAdminTest {
     "PATCH, /invocations/ID/cancel, 200",
     "PATCH, /invocations/ID/kill, 200",
     "PATCH, /invocations/ID/resume?deployment=latest, 200",
-    "DELETE, /state?service=Greeter, 200"
+    "PATCH, /invocations/pause?target=Visits, 200"
   })
   void otherClientsCanChangeServices(String method, String path, int status) throws Exception {
     String id = callVisits();
     int before = partitions.commands();
     assertThat(send(method, path.replace("ID", id), "").statusCode()).isEqualTo(status);
     assertThat(partitions.commands()).isGreaterThan(before);
+  }
+
+  @Test
+  void changeOfSeveralCallsFailsIfOneCallIsNotChanged() throws Exception {
+    callVisits();
+    String waiting = partitions.call("Visits/anna/add", "");
+    HttpResponse<String> answer = send("PATCH", "/invocations/pause?target=Visits", "");
+    assertThat(answer.statusCode()).isEqualTo(409);
+    assertThat(answer.body()).contains("1 of 2 calls", waiting + " has not begun");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "PATCH, /invocations/ID/kill, has already ended",
+    "PATCH, /invocations/ID/cancel, has already ended",
+    "PATCH, /invocations/kill?status=ended, no matching call to kill",
+    "PATCH, /invocations/kill?target=Visits, no matching call to kill",
+    "DELETE, /state?service=Visits&key=bob, there is no such state"
+  })
+  void changeWithoutAnEffectSaysSo(String method, String path, String message) throws Exception {
+    String id = callVisits();
+    partitions.says(
+        id,
+        ServiceMessages.setState("count", "1"),
+        ServiceMessages.output(""),
+        ServiceMessages.END);
+    HttpResponse<String> answer = send(method, path.replace("ID", id), "");
+    assertThat(answer.statusCode()).as("a script may repeat the request").isEqualTo(200);
+    assertThat(answer.body()).contains(message, "nothing was changed");
+  }
+
+  @Test
+  void deletingTheStateOfAnUnknownServiceFails() throws Exception {
+    callVisits();
+    HttpResponse<String> answer = send("DELETE", "/state?service=Typo", "");
+    assertThat(answer.statusCode()).isEqualTo(404);
+    assertThat(answer.body()).contains("service Typo is not registered");
   }
 
   @Test
@@ -98,6 +136,8 @@ class ServiceAdminTest {
         "/invocations/pause                            | 400 | add ?target=SERVICE",
         "/invocations/pause?status=PAUSED              | 400 | the status must be one of",
         "/invocations/inv_1/stop                       | 404 | there is no action stop",
+        "/invocations/stop?status=running              | 404 | there is no action stop",
+        "/invocations/kill?target=Typo/7               | 404 | service Typo is not registered",
         "/invocations/inv_1/restart-as-new?from=3      | 400 | only restart from its beginning",
         "/invocations/inv_1/restart-as-new             | 404 | inv_1 is unknown"
       })

@@ -112,7 +112,7 @@ class IngressQueueTest {
     for (Socket client : refused) {
       assertThat(answer(client)).startsWith(UNAVAILABLE).contains(OVERDUE, "Retry-After");
     }
-    assertThat(answer(health)).startsWith(OK);
+    assertThat(answer(health)).startsWith(UNAVAILABLE).contains("knows no leader");
     assertThat(answer(attach)).startsWith("HTTP/1.1 404 ");
     assertThat(answer(stale)).doesNotContain(OVERDUE);
     assertThat(http.services().running()).as("only the call that had the turn").isOne();

@@ -3,7 +3,9 @@ package io.raftlessons.cluster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.cluster.admin.Health;
+import io.raftlessons.cluster.http.AdminJson;
 import io.raftlessons.cluster.partition.CatchUpStatus;
+import io.raftlessons.cluster.partition.PartitionStatus;
 import io.raftlessons.runtime.StalledLink;
 import java.time.Duration;
 import java.util.List;
@@ -35,6 +37,19 @@ class RaftViewTest {
     assertThat(RaftView.hungDisk(Duration.ofMillis(2_999))).isEmpty();
     assertThat(RaftView.hungDisk(Duration.ofSeconds(3)).orElseThrow())
         .startsWith("the disk of this node hangs: a sync has not ended after 3 s");
+  }
+
+  @Test
+  void partitionIsActiveOnlyOnANodeThatKnowsBothLeaders() {
+    assertThat(statusOfPartition("\"node-1\"", true)).isEqualTo("active");
+    assertThat(statusOfPartition("\"node-1\"", false)).isEqualTo("no leader known");
+    assertThat(statusOfPartition("null", true)).isEqualTo("no leader known");
+  }
+
+  private static String statusOfPartition(String leader, boolean knowsRaftLeader) {
+    String json = "{\"mode\": \"follower\", \"status\": \"active\", \"leader\": " + leader + "}";
+    PartitionStatus own = AdminJson.MAPPER.readValue(json, PartitionStatus.class);
+    return RaftView.partitions(List.of(own), knowsRaftLeader).get(0).status();
   }
 
   @Test
