@@ -36,7 +36,8 @@ record ReleasedProgram(String version, String commit, RuleLevel level) {
           new ReleasedProgram("0.15.0", "106d96a5", RuleLevel.V0_9),
           new ReleasedProgram("0.16.0", "640bef48", RuleLevel.V0_9),
           new ReleasedProgram("0.17.0", "48c51456", RuleLevel.V0_17),
-          new ReleasedProgram("0.18.0", "57118b83", RuleLevel.V0_17));
+          new ReleasedProgram("0.18.0", "57118b83", RuleLevel.V0_17),
+          new ReleasedProgram("0.19.0", "26e2dcbf", RuleLevel.V0_17));
 
   /** A region with its own digits, on which the names in a release's data may depend. */
   private static final List<String> REGION =
