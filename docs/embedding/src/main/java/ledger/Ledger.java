@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftlessons.replication.DurableStateMachine;
 import io.raftlessons.replication.UnknownCommandException;
+import io.raftlessons.runtime.PrivateFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -45,10 +45,11 @@ final class Ledger implements DurableStateMachine, Closeable {
 
   /** Opens the ledger in a directory, or creates an empty one. */
   static Ledger open(Path directory) throws IOException {
-    Path file = Files.createDirectories(directory).resolve(FILE);
+    Path file = PrivateFiles.createDirectories(directory).resolve(FILE);
     GuardedDatabase.check(file);
     try {
       createTables(file);
+      PrivateFiles.hide(file); // SQLite gives its other files the permissions of this one.
       return new Ledger(file);
     } catch (SQLException e) {
       throw new IOException("Cannot open " + file, e);

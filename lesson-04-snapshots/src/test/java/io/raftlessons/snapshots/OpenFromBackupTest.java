@@ -1,6 +1,5 @@
 package io.raftlessons.snapshots;
 
-import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.SYNC;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,6 +8,7 @@ import io.raftlessons.core.RaftConfig;
 import io.raftlessons.membership.ReadLevel;
 import io.raftlessons.replication.StateMachine;
 import io.raftlessons.runtime.PortableFiles;
+import io.raftlessons.runtime.PrivateFiles;
 import io.raftlessons.wire.SnapshotMeta;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -46,12 +46,14 @@ class OpenFromBackupTest {
   private static void saveBackup(Raft raft, Path backup, Duration timeout) throws IOException {
     // Without this read, a server that lags or is cut off would save a stale state.
     raft.read(ReadLevel.LINEARIZABLE, () -> true, timeout).join();
-    Files.createDirectory(backup);
+    PrivateFiles.createDirectory(backup);
     try (SnapshotSource source = raft.openSnapshot(raft.snapshot().join().getId()).join();
-        OutputStream content = Files.newOutputStream(backup.resolve("content"), CREATE_NEW, SYNC)) {
+        OutputStream content =
+            Files.newOutputStream(PrivateFiles.createFile(backup.resolve("content")), SYNC)) {
       source.stream().transferTo(content);
       // The meta comes last, so that an interrupted backup has none.
-      Files.write(backup.resolve("meta"), source.meta().toByteArray(), CREATE_NEW, SYNC);
+      Files.write(
+          PrivateFiles.createFile(backup.resolve("meta")), source.meta().toByteArray(), SYNC);
     }
     PortableFiles.syncDirectory(backup);
     PortableFiles.syncDirectory(backup.toAbsolutePath().getParent());

@@ -3,7 +3,6 @@ package io.raftlessons.kvstore;
 import static io.raftlessons.emptypage.RaftServer.NOBODY;
 import static io.raftlessons.emptypage.members.MemberServer.MAX_SERVERS;
 import static io.raftlessons.emptypage.network.Network.MAX_PACKET_BYTES;
-import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.SYNC;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 
@@ -14,6 +13,7 @@ import io.raftlessons.emptypage.storage.SavedState;
 import io.raftlessons.emptypage.storage.Storage;
 import io.raftlessons.emptypage.storage.StorageFile;
 import io.raftlessons.runtime.Disk;
+import io.raftlessons.runtime.PrivateFiles;
 import io.raftlessons.runtime.RealDisk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -114,6 +114,10 @@ record ClusterFiles(Path root, Classes classes) {
     if (!Files.exists(filesOf(server).resolve(DATABASE))) {
       throw new IOException(
           filesOf(server).resolve(DATABASE) + " is missing. " + adviceWithoutFiles(server));
+    }
+    PrivateFiles.hide(directoryOf(server));
+    for (String name : List.of(ID_FILE, markFile(server), joinFile(server))) {
+      PrivateFiles.hide(root.resolve(name));
     }
     try {
       if (classes.snapshotFile(new RealDisk(filesOf(server))).read().isEmpty()) {
@@ -219,7 +223,8 @@ record ClusterFiles(Path root, Classes classes) {
     Disk disk = new RealDisk(directory);
     String temporary = name + ".tmp";
     try {
-      Files.writeString(directory.resolve(temporary), text, CREATE, TRUNCATE_EXISTING, SYNC);
+      disk.open(temporary).close(); // creates a private file
+      Files.writeString(directory.resolve(temporary), text, TRUNCATE_EXISTING, SYNC);
     } catch (IOException e) {
       String problem = "cannot write in " + directory + ": " + e;
       throw new IOException(problem + ". Check the free space and the permissions", e);

@@ -2,6 +2,7 @@ package io.raftlessons.kvstore;
 
 import io.raftlessons.cluster.s3.EmbeddedS3;
 import io.raftlessons.emptypage.archive.Bucket;
+import io.raftlessons.runtime.PrivateFiles;
 import java.io.IOException;
 import java.net.BindException;
 import java.nio.file.Files;
@@ -14,6 +15,8 @@ record LocalS3(Path data, Ports ports) {
   private static final String CREDENTIALS = "credentials";
 
   void run() throws IOException, InterruptedException {
+    PrivateFiles.createDirectories(data);
+    PrivateFiles.hide(directory());
     try (EmbeddedS3 s3 =
         EmbeddedS3.start(directory(), ports.s3(), Optional.empty(), List.of(PlainBucket.NAME))) {
       System.out.println(

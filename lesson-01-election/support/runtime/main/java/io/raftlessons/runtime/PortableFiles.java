@@ -15,6 +15,7 @@ import java.nio.file.attribute.AclEntry;
 import java.nio.file.attribute.AclEntryPermission;
 import java.nio.file.attribute.AclEntryType;
 import java.nio.file.attribute.AclFileAttributeView;
+import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
@@ -28,6 +29,9 @@ import java.util.concurrent.locks.LockSupport;
 public final class PortableFiles {
   /** The last pause of a refused rename. The pauses double, so their sum is about a second. */
   private static final long LAST_PAUSE_MILLIS = 512;
+
+  /** The bits of a mode that let "others" read, write and execute. */
+  private static final int OTHERS = 0b111;
 
   private PortableFiles() {}
 
@@ -99,8 +103,7 @@ public final class PortableFiles {
    */
   public static void createFile(Path file, String permissions) throws IOException {
     if (isPosix(file)) {
-      Files.createFile(
-          file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions)));
+      Files.createFile(file, mode(file, permissions));
       return;
     }
     Files.createFile(file);
@@ -131,6 +134,27 @@ public final class PortableFiles {
     }
   }
 
+  /** Returns the attributes that give a new file these permissions. Windows gets none. */
+  static FileAttribute<?>[] mode(Path file, String permissions) {
+    return isPosix(file)
+        ? new FileAttribute<?>[] {
+          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))
+        }
+        : new FileAttribute<?>[0];
+  }
+
+  /** Clears the bits of "others". Does nothing for a symbolic link, and nothing on Windows. */
+  static void removePermissionsOfOthers(Path path) throws IOException {
+    if (isUnix(path) && !Files.isSymbolicLink(path)) {
+      // Unlike the POSIX view, the whole mode has the setgid bit, which Kubernetes' fsGroup needs.
+      // With NOFOLLOW_LINKS, Java would open and close the file, and so drop this process's lock.
+      int mode = (int) Files.getAttribute(path, "unix:mode");
+      if ((mode & OTHERS) != 0) {
+        Files.setAttribute(path, "unix:mode", mode & ~OTHERS);
+      }
+    }
+  }
+
   /** Returns whether the permission bits let every user read a file. Returns false on Windows. */
   public static boolean hasReadBitForOthers(Path file) throws IOException {
     return isPosix(file)
@@ -143,8 +167,12 @@ public final class PortableFiles {
    */
   public static boolean haveSameOwnersAndLinkCount(Path first, Path second) throws IOException {
     String names = "unix:uid,gid,nlink";
-    return !first.getFileSystem().supportedFileAttributeViews().contains("unix")
+    return !isUnix(first)
         || Files.readAttributes(first, names).equals(Files.readAttributes(second, names));
+  }
+
+  private static boolean isUnix(Path path) {
+    return path.getFileSystem().supportedFileAttributeViews().contains("unix");
   }
 
   private static boolean isPosix(Path path) {

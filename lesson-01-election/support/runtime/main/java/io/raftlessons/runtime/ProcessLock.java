@@ -1,8 +1,5 @@
 package io.raftlessons.runtime;
 
-import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.READ;
-import static java.nio.file.StandardOpenOption.WRITE;
 import static java.util.Objects.requireNonNull;
 
 import java.io.Closeable;
@@ -81,7 +78,7 @@ final class ProcessLock implements Closeable {
               + file
               + ". Close the store that uses it first");
     }
-    FileChannel channel = FileChannel.open(file, CREATE, READ, WRITE);
+    FileChannel channel = PrivateFiles.open(file);
     try {
       ProcessLock lock = new ProcessLock(file, channel, becomeOwner(file, channel));
       LOCKED.put(

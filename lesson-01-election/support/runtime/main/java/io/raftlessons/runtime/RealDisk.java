@@ -7,14 +7,14 @@ import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Files below a root directory of this machine. Lists leave out the {@link DesktopFiles}.
+ * Files below a root directory of this machine. Lists leave out the {@link DesktopFiles}. The root
+ * is a data directory, so its entries are {@link PrivateFiles}.
  *
  * <p>On Windows {@link #syncDirectory} does nothing, so a power failure can undo the latest
  * creation or rename of a file. {@link PortableFiles} has the details.
@@ -26,7 +26,9 @@ import java.util.function.Predicate;
 public final class RealDisk implements Disk {
   private final Path root;
   private final boolean syncs;
-  private final boolean checksFileNames;
+
+  /** Whether the root is a data directory, and not only the place of a file with any name. */
+  private final boolean isDataDirectory;
 
   /**
    * @param root the root directory; created, durably, if it is missing
@@ -44,8 +46,8 @@ public final class RealDisk implements Disk {
     this(root, syncs, true);
   }
 
-  private RealDisk(Path root, boolean syncs, boolean checksFileNames) throws IOException {
-    this.checksFileNames = checksFileNames;
+  private RealDisk(Path root, boolean syncs, boolean isDataDirectory) throws IOException {
+    this.isDataDirectory = isDataDirectory;
     this.syncs = syncs;
     this.root = root.toAbsolutePath().normalize();
     makeMissing(this.root);
@@ -63,12 +65,8 @@ public final class RealDisk implements Disk {
 
   @Override
   public File open(String name) throws IOException {
-    return new RealFile(
-        FileChannel.open(
-            file(name),
-            StandardOpenOption.CREATE,
-            StandardOpenOption.READ,
-            StandardOpenOption.WRITE));
+    String permissions = isDataDirectory ? PrivateFiles.FILE_ENTRY : PrivateFiles.OWNERS_FILE;
+    return new RealFile(PrivateFiles.open(file(name), permissions));
   }
 
   @Override
@@ -122,11 +120,12 @@ public final class RealDisk implements Disk {
     for (String component : name.split("/", -1)) {
       Path parent = path;
       path = path.resolve(component);
-      Files.createDirectories(path);
+      PrivateFiles.createSubdirectory(path);
       // Sync even if the directory exists: the process that created it may have died before its
       // sync.
       sync(parent);
     }
+    PrivateFiles.hide(path);
   }
 
   @Override
@@ -182,7 +181,7 @@ public final class RealDisk implements Disk {
   }
 
   private Path file(String name) {
-    return root.resolve(checksFileNames ? DiskNames.file(name) : name);
+    return root.resolve(isDataDirectory ? DiskNames.file(name) : name);
   }
 
   private Path directory(String name) {
@@ -197,7 +196,11 @@ public final class RealDisk implements Disk {
     if (parent != null) {
       makeMissing(parent);
     }
-    Files.createDirectories(directory);
+    if (directory.equals(root)) {
+      PrivateFiles.createDirectories(directory);
+    } else {
+      Files.createDirectories(directory);
+    }
     if (parent != null) {
       sync(parent);
     }

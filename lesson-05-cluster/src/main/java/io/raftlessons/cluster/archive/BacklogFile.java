@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.archive;
 
+import io.raftlessons.runtime.PrivateFiles;
 import io.raftlessons.runtime.Reasons;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,6 +38,7 @@ record BacklogFile(Path file, Backlog backlog, String destination) {
   synchronized void save() {
     Path temporary = Path.of(file + ".tmp");
     try {
+      PrivateFiles.open(temporary).close();
       Files.write(temporary, JSON.writeValueAsBytes(backlog.save(destination)));
       Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
     } catch (IOException e) {

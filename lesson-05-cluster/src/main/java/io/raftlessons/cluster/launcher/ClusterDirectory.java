@@ -10,6 +10,7 @@ import io.raftlessons.cluster.control.ControlFile;
 import io.raftlessons.cluster.node.DirectoryWatch;
 import io.raftlessons.runtime.DesktopFiles;
 import io.raftlessons.runtime.PortableFiles;
+import io.raftlessons.runtime.PrivateFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -18,7 +19,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -71,13 +71,21 @@ final class ClusterDirectory {
     return logs().resolve("launcher.out");
   }
 
-  /** Creates the directory if it does not exist, and checks that it is writable. */
+  /** Creates the directory if it is missing, hides its entries, and checks that it is writable. */
   void create() {
     if (Files.exists(root) && !Files.isDirectory(root)) {
       throw new CommandException(root + " is not a directory; choose another one with --data");
     }
     try {
-      Files.createDirectories(root.resolve(LOGS));
+      PrivateFiles.createDirectories(root);
+      // After a mistyped --data, an entry such as "logs" belongs to another program.
+      if (hasCluster() || foreignFiles().isEmpty()) {
+        PrivateFiles.hide(root.resolve(ClusterIdentity.FILE));
+        ownNames().forEach(name -> PrivateFiles.hide(root.resolve(name)));
+      }
+      if (!Files.isDirectory(logs())) {
+        PrivateFiles.createSubdirectory(logs());
+      }
       Path probe = Files.createTempFile(root, "probe", null);
       Files.delete(probe);
     } catch (IOException e) {
@@ -176,7 +184,7 @@ final class ClusterDirectory {
     refuseForeignFiles();
     Path unfinished = root.resolve(UNFINISHED);
     deleteTree(unfinished);
-    Files.createDirectories(unfinished);
+    PrivateFiles.createSubdirectory(unfinished);
     long index;
     try {
       index = maker.make(identity, unfinished);
@@ -298,8 +306,7 @@ final class ClusterDirectory {
    */
   Closeable lock() {
     try {
-      FileChannel channel =
-          FileChannel.open(root.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+      FileChannel channel = PrivateFiles.open(root.resolve(LOCK));
       try {
         if (channel.tryLock() != null) {
           return channel;
@@ -354,6 +361,7 @@ final class ClusterDirectory {
   private void write(String name, String content) {
     Path temporary = root.resolve(name + TEMPORARY);
     try {
+      PrivateFiles.open(temporary).close();
       Files.write(temporary, content.getBytes(StandardCharsets.UTF_8));
       PortableFiles.syncFile(temporary);
       PortableFiles.rename(temporary, root.resolve(name));

@@ -3,6 +3,7 @@ package io.raftlessons.cluster.launcher;
 import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.LocalFiles;
 import io.raftlessons.runtime.PortableFiles;
+import io.raftlessons.runtime.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,7 +59,7 @@ record SetAside(Path root, Path path) {
 
   /** Creates the directory durably, unless it exists. */
   void create() throws IOException {
-    Files.createDirectories(path);
+    PrivateFiles.createSubdirectory(path);
     Files.writeString(path.resolve(NOTE), NOTE_TEXT);
     for (Path directory : List.of(path, root.resolve(PARENT), root)) {
       PortableFiles.syncDirectory(directory);

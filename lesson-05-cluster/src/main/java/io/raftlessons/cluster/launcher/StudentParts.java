@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.launcher;
 
+import io.raftlessons.runtime.PrivateFiles;
 import java.io.File;
 import java.io.IOException;
 import java.net.URISyntaxException;
@@ -63,7 +64,7 @@ record StudentParts(List<Integer> lessons, Optional<Path> classes) {
       List<Path> sources = new ArrayList<>();
       lessons.forEach(lesson -> sources.addAll(files.getOrDefault(lesson, List.of())));
       ClusterDirectory.deleteTree(into);
-      Files.createDirectories(into);
+      PrivateFiles.createSubdirectory(into);
       compile(sources, into, repository.resolve("lesson-01-election/target/test-classes"));
       return new StudentParts(lessons, Optional.of(into));
     } catch (IOException e) {

@@ -2,6 +2,7 @@ package io.raftlessons.cluster.s3;
 
 import io.raftlessons.runtime.DesktopFiles;
 import io.raftlessons.runtime.PortableFiles;
+import io.raftlessons.runtime.PrivateFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -70,14 +71,14 @@ final class DurableFiles extends ForwardingBlobStore {
    * @param buckets buckets that are created if they do not exist
    */
   static DurableFiles open(Path directory, Iterable<String> buckets) throws IOException {
-    Path objects = Files.createDirectories(directory.resolve("objects"));
+    Path objects = PrivateFiles.createSubdirectory(directory.resolve("objects"));
     for (String bucket : buckets) {
       Path files = Files.createDirectories(objects.resolve(bucket));
       PortableFiles.setPermissionsIfPosix(files, "rwx------");
     }
     PortableFiles.syncDirectory(objects);
     PortableFiles.syncDirectory(directory);
-    Path arrivals = directory.resolve("arrivals");
+    Path arrivals = PrivateFiles.createSubdirectory(directory.resolve("arrivals"));
     Files.createDirectories(arrivals.resolve(ARRIVING));
     try (Stream<Path> left = Files.list(arrivals.resolve(ARRIVING))) {
       for (Path file : left.filter(file -> !DesktopFiles.matches(file)).toList()) {
