@@ -25,7 +25,8 @@ public interface LogStore extends AutoCloseable {
 
   /**
    * Returns the entries from {@code from} on, in order. The result has at least one entry, and more
-   * as long as their serialized size stays within {@code maxBytes}.
+   * as long as their serialized size stays within {@code maxBytes}. The list belongs to the caller,
+   * so the store must not change or reuse it.
    *
    * @throws IOException if {@code from} is outside [firstIndex, lastIndex], or the data is damaged
    */
@@ -52,7 +53,12 @@ public interface LogStore extends AutoCloseable {
    */
   void write(long from, List<Entry> entries) throws IOException;
 
-  /** Makes all earlier writes durable. */
+  /**
+   * Makes all earlier writes durable.
+   *
+   * @throws IOException if the commit fails. A store must never retry a commit, because the failed
+   *     one may have rolled the writes back, and the second one would then succeed without them
+   */
   void sync() throws IOException;
 
   /**

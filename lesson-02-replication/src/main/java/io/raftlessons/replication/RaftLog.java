@@ -87,7 +87,7 @@ public final class RaftLog implements LogView {
       if (run.isPresent()) {
         log.skip(run.get());
       } else {
-        for (Entry entry : store.read(next, 1 << 20)) {
+        for (Entry entry : LogReads.read(store, next, 1 << 20)) {
           log.requireNext(entry.getIndex(), entry.getTerm());
           log.add(entry);
           each.accept(entry);
@@ -143,7 +143,7 @@ public final class RaftLog implements LogView {
           "the snapshot covers the whole log, which must then be empty");
     }
     // The term before the first entry is unknown, so the first entry becomes the boundary.
-    Entry entry = store.read(first, 1).get(0);
+    Entry entry = LogReads.entry(store, first);
     return new LogStart(first, entry.getTerm(), entry.getTime());
   }
 

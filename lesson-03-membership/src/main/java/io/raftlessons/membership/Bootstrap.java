@@ -1,5 +1,6 @@
 package io.raftlessons.membership;
 
+import io.raftlessons.replication.LogReads;
 import io.raftlessons.replication.LogStart;
 import io.raftlessons.replication.LogStore;
 import io.raftlessons.runtime.StableStore;
@@ -141,7 +142,7 @@ final class Bootstrap {
         && last == state.getRecoveredIndex()
         && state.getRecoveredTerm() == state.getCurrentTerm()
         && state.getVotedFor().isEmpty()
-        && log.read(last, 1).get(0).getTerm() < state.getRecoveredTerm()
+        && LogReads.entry(log, last).getTerm() < state.getRecoveredTerm()
         && entryBeforeIsKnown;
   }
 
@@ -158,7 +159,7 @@ final class Bootstrap {
     if (index == covered.index()) {
       return covered;
     }
-    Entry entry = log.read(index, 1).get(0);
+    Entry entry = LogReads.entry(log, index);
     return new LogStart(index, entry.getTerm(), entry.getTime());
   }
 
@@ -184,7 +185,7 @@ final class Bootstrap {
       next.setStorage(random.nextLong());
     }
     if (state.getCurrentTerm() == 0 && log.lastIndex() == FIRST_INDEX) {
-      Entry first = log.read(FIRST_INDEX, 1).get(0);
+      Entry first = LogReads.entry(log, FIRST_INDEX);
       if (first.getType() == Entry.Type.CONFIGURATION && first.getTerm() == TERM) {
         next.setCurrentTerm(TERM);
       }

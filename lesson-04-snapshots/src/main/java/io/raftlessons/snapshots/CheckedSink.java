@@ -34,7 +34,7 @@ public abstract class CheckedSink extends SnapshotSink {
     this.received = received;
   }
 
-  /** Stores these bytes. */
+  /** Stores or copies these bytes. The caller reuses the array when this method has returned. */
   protected abstract void append(byte[] bytes, int from, int length) throws IOException;
 
   /** Adds the complete snapshot to the store. */

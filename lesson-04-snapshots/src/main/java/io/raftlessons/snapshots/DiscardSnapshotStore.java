@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
  * Accepts every snapshot and stores none, for tests and for groups that may lose everything. Log
  * entries that are deleted after such a snapshot are lost.
  */
-public final class DiscardSnapshotStore implements SnapshotStore {
+public final class DiscardSnapshotStore implements TrustedSnapshotStore {
   private final LongSupplier millis;
 
   /**

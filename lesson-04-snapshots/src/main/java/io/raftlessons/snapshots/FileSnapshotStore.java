@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * <p>The methods may block, and only one loop at a time may use the store. This class does not lock
  * the directory; the caller must do that.
  */
-public final class FileSnapshotStore implements SnapshotStore {
+public final class FileSnapshotStore implements TrustedSnapshotStore {
   static final String META = "meta.json";
   static final String STATE = "state.bin";
 

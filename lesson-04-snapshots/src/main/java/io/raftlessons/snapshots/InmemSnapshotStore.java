@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
  * HashiCorp's store lists a snapshot as soon as it is created, and keeps it even if its writer
  * fails. This store lists only published snapshots.
  */
-public final class InmemSnapshotStore implements SnapshotStore {
+public final class InmemSnapshotStore implements TrustedSnapshotStore {
   private record Held(SnapshotMeta meta, byte[] content) implements SnapshotSource {
     @Override
     public InputStream stream() {

@@ -1,6 +1,7 @@
 package io.raftlessons.snapshots;
 
 import io.raftlessons.membership.ConfigurationHistory;
+import io.raftlessons.replication.LogReads;
 import io.raftlessons.replication.LogStart;
 import io.raftlessons.replication.LogStore;
 import io.raftlessons.replication.MachineCursor;
@@ -99,7 +100,7 @@ record Restart(Optional<SnapshotMeta> snapshot, List<PassedOver> passedOver) {
       SnapshotStore store, SnapshotMeta meta, List<PassedOver> passedOver)
       throws UnknownFormatException {
     try {
-      return Optional.of(store.open(meta.getId()));
+      return Optional.of(VerifiedSource.open(store, meta, () -> false));
     } catch (UnknownFormatException e) {
       throw e;
     } catch (IOException e) {
@@ -164,7 +165,7 @@ record Restart(Optional<SnapshotMeta> snapshot, List<PassedOver> passedOver) {
     if (log.lastIndex() < start.index()) {
       return true;
     }
-    return first <= start.index() && log.read(start.index(), 1).get(0).getTerm() != start.term();
+    return first <= start.index() && LogReads.entry(log, start.index()).getTerm() != start.term();
   }
 
   /**

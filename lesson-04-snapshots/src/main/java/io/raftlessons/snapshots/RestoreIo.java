@@ -99,7 +99,7 @@ final class RestoreIo {
       throw new IllegalStateException(
           "entry " + last.getIndex() + " cannot be the last part of " + meta);
     }
-    SnapshotSource source = store.open(meta.getId());
+    SnapshotSource source = VerifiedSource.open(store, meta, replica::isShutDown);
     MachineRestore state = SnapshotIo.restoreFrom(source, source.stream(), replica);
     taker.published(meta); // first, so that the snapshot is the latest when the caller is answered
     replica.restoreParts(state);

@@ -124,7 +124,7 @@ final class SnapshotIo {
       return open;
     }
     closeReading(to);
-    Reading opened = new Reading(store.open(meta.getId()));
+    Reading opened = new Reading(VerifiedSource.open(store, meta, replica::isShutDown));
     reading.put(to, opened);
     return opened;
   }
@@ -197,7 +197,7 @@ final class SnapshotIo {
   }
 
   private Received open(SnapshotMeta meta) throws IOException {
-    SnapshotSource source = store.open(meta.getId());
+    SnapshotSource source = VerifiedSource.open(store, meta, replica::isShutDown);
     try {
       return new Received(meta, source, source.stream());
     } catch (Throwable e) {

@@ -8,6 +8,9 @@ import java.io.OutputStream;
  * Receives the content of a new snapshot. If it is closed before {@link #publish}, the content is
  * removed. So a writer that fails leaves nothing behind.
  *
+ * <p>The caller reuses its array after a write, so a sink that stores the bytes later must copy
+ * them.
+ *
  * <p>Not thread-safe. After an IOException from a write or from {@link #publish}, the sink can only
  * be cancelled.
  */

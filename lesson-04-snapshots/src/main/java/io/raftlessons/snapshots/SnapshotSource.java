@@ -7,7 +7,8 @@ import java.io.InputStream;
 
 /**
  * A snapshot that is open for reading. It stays readable until it is closed, even if the store
- * deletes it in the meantime. Not thread-safe.
+ * deletes it in the meantime. One thread at a time uses a source, but another thread may use its
+ * store at the same time.
  */
 public interface SnapshotSource extends Closeable {
   SnapshotMeta meta();

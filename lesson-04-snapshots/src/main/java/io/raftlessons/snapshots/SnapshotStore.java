@@ -11,7 +11,16 @@ import java.util.List;
  *
  * <p>The content of a snapshot has a size in bytes and a checksum; see {@link SnapshotChecksum}.
  *
- * <p>The methods may block, and only one loop at a time may use the store.
+ * <p>The methods may block. A server calls the store and its sinks on one thread at a time: at the
+ * start on the caller's thread, and later on the snapshot loop. <b>A {@link SnapshotSource} is read
+ * and closed on other threads,</b> such as that of the state machine, while the snapshot loop
+ * writes or deletes snapshots. So a source must share nothing with the store that is not
+ * thread-safe, such as a database connection.
+ *
+ * <p>A server checks a store of the user's. It compares each snapshot that it opens with the size
+ * and the checksum in the meta, and reads each new snapshot back before it cuts the log. While the
+ * newest snapshot fails that check, the server takes no other. A store should therefore keep at
+ * least two snapshots.
  */
 public interface SnapshotStore {
   /**

@@ -54,6 +54,7 @@ final class SnapshotTaker {
   private final RandomGenerator random;
   private RandomGenerator pauses;
   private final SnapshotStore store;
+  private final SnapshotReadBack readBack;
   private volatile SnapshotConfig config;
   private final Replica replica;
   private final Snapshots snapshots;
@@ -103,6 +104,7 @@ final class SnapshotTaker {
     random = host.random();
     pauses = random;
     this.store = store;
+    readBack = new SnapshotReadBack(store, replica::isShutDown);
     this.config = config;
     this.replica = replica;
     this.snapshots = snapshots;
@@ -169,7 +171,11 @@ final class SnapshotTaker {
     if (stopped || by != reloads) {
       return;
     }
-    takeIfDue();
+    if (readBack.isFailing()) {
+      takeIfIdle(); // begins with the read that has failed
+    } else {
+      takeIfDue();
+    }
     schedule();
   }
 
@@ -232,7 +238,7 @@ final class SnapshotTaker {
 
   /** Opens a snapshot in the store. May be called on any thread. */
   CompletableFuture<SnapshotSource> open(String id) {
-    return ask(() -> store.open(id), SnapshotIo::close);
+    return ask(() -> VerifiedSource.open(store, id, () -> false), SnapshotIo::close);
   }
 
   /**
@@ -301,16 +307,25 @@ final class SnapshotTaker {
 
   private void write(MachineView view, ViewRelease release) {
     SnapshotMeta meta;
-    try (release;
-        SnapshotSink sink = store.create(begun(view))) {
-      MachineGuard.write(view.state(), sink, replica::isShutDown);
-      meta = sink.publish();
+    try {
+      meta = publish(view, release);
+      readBack.requireIntact(meta);
     } catch (Throwable e) {
       failSnapshot(e);
       return;
     }
     published(meta);
     finish(future -> future.complete(meta));
+  }
+
+  private SnapshotMeta publish(MachineView view, ViewRelease release) throws IOException {
+    try (release) {
+      readBack.requireNewestIntact();
+      try (SnapshotSink sink = store.create(begun(view))) {
+        MachineGuard.write(view.state(), sink, replica::isShutDown);
+        return sink.publish();
+      }
+    }
   }
 
   private void failSnapshot(Throwable cause) {

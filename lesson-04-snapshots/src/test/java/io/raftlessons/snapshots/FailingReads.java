@@ -15,7 +15,7 @@ import java.util.function.Supplier;
  */
 public record FailingReads(
     SnapshotStore store, LongUnaryOperator readableBytes, Supplier<IOException> failure)
-    implements SnapshotStore {
+    implements TrustedSnapshotStore {
 
   @Override
   public SnapshotSink create(SnapshotMeta meta) throws IOException {

@@ -74,7 +74,7 @@ final class ManualCluster {
   /** The stores of a server, which survive a crash. */
   static final class Stores {
     final InmemStableStore stable = new InmemStableStore();
-    final InmemLogStore log = new InmemLogStore();
+    InmemLogStore log = new InmemLogStore();
     SnapshotStore snapshots = new InmemSnapshotStore(() -> 1, 2);
   }
 

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -189,14 +190,16 @@ class SnapshotFailuresTest {
   @ValueSource(strings = {"open", "stream", "close"})
   void leaderWhoseStoreThrowsOnceStillSendsSnapshot(String method) throws IOException {
     ManualCluster group = ManualCluster.running(3);
+    List<Fault> faults = new ArrayList<>();
     for (String id : List.copyOf(group.rafts.keySet())) {
-      breakStore(group, id, method, 1);
+      faults.add(breakStore(group, id, method, 0));
     }
     group.run(2_000);
     String behind = group.follower();
     group.cutOff.add(behind);
     group.write(1, 20);
     group.await(group.leader().snapshot());
+    faults.forEach(fault -> fault.left = 1); // after the leader has read its snapshot back
     group.cutOff.clear();
     group.run(5_000);
     assertThat(group.text(behind)).isEqualTo(group.text(group.leader().id()));

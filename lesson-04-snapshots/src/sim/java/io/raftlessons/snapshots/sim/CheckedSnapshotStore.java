@@ -4,13 +4,14 @@ import io.raftlessons.snapshots.DamagedSnapshot;
 import io.raftlessons.snapshots.SnapshotSink;
 import io.raftlessons.snapshots.SnapshotSource;
 import io.raftlessons.snapshots.SnapshotStore;
+import io.raftlessons.snapshots.TrustedSnapshotStore;
 import io.raftlessons.wire.SnapshotMeta;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
 
 /** The snapshot store of a server, which reports its operations to a {@link Watch}. */
-final class CheckedSnapshotStore implements SnapshotStore {
+final class CheckedSnapshotStore implements TrustedSnapshotStore {
   /** Receives the operations of the store. */
   interface Watch {
     /**

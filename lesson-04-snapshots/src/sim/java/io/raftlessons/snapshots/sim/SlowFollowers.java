@@ -10,6 +10,7 @@ import io.raftlessons.snapshots.DamagedSnapshot;
 import io.raftlessons.snapshots.SnapshotSink;
 import io.raftlessons.snapshots.SnapshotSource;
 import io.raftlessons.snapshots.SnapshotStore;
+import io.raftlessons.snapshots.TrustedSnapshotStore;
 import io.raftlessons.wire.SnapshotMeta;
 import java.io.IOException;
 import java.util.List;
@@ -135,7 +136,7 @@ final class SlowFollowers implements Check {
     return new Store(id, store);
   }
 
-  private final class Store implements SnapshotStore {
+  private final class Store implements TrustedSnapshotStore {
     private final String id;
     private final SnapshotStore store;
 

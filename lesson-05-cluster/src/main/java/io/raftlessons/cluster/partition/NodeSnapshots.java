@@ -7,6 +7,7 @@ import io.raftlessons.snapshots.DamagedSnapshot;
 import io.raftlessons.snapshots.SnapshotSink;
 import io.raftlessons.snapshots.SnapshotSource;
 import io.raftlessons.snapshots.SnapshotStore;
+import io.raftlessons.snapshots.TrustedSnapshotStore;
 import io.raftlessons.wire.SnapshotMeta;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * snapshots, and keeps the entries of the Raft log that the archive needs: if the nodes lose their
  * own snapshots but not their logs, the archive and a log together still contain the whole state.
  */
-public final class NodeSnapshots implements SnapshotStore {
+public final class NodeSnapshots implements TrustedSnapshotStore {
   /** How many snapshots are remembered until the archive has them. */
   private static final int MAX_REMEMBERED = 64;
 
