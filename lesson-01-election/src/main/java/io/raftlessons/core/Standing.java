@@ -55,6 +55,7 @@ public final class Standing {
   private final Executor callbacks;
   private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
   private volatile Status status;
+  private volatile boolean isShutDown;
 
   /**
    * @param callbacks runs the calls of the observers
@@ -66,6 +67,11 @@ public final class Standing {
 
   public Status status() {
     return status;
+  }
+
+  /** Returns the statistic {@code state}: the role in a status, or SHUTDOWN after a shutdown. */
+  public String stateOf(Status now) {
+    return isShutDown ? "SHUTDOWN" : now.role().toString();
   }
 
   /** Returns the id of the leader, if it is known. */
@@ -109,6 +115,7 @@ public final class Standing {
    * for a leader. Runs on the raft loop.
    */
   public void stopped() {
+    isShutDown = true;
     publish(new Status(Role.FOLLOWER, status.term(), "", status.failure()));
   }
 

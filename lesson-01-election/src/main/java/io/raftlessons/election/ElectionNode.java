@@ -125,7 +125,7 @@ public final class ElectionNode {
   public Map<String, String> stats() {
     Standing.Status now = standing.status();
     Map<String, String> stats = new TreeMap<>();
-    stats.put("state", now.role().toString());
+    stats.put("state", standing.stateOf(now));
     stats.put("term", Long.toString(now.term()));
     stats.put("leader", now.leader());
     stats.put("num_peers", Integer.toString(electorate.members().size() - 1));

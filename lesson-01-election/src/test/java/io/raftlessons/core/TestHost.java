@@ -171,6 +171,14 @@ public abstract class TestHost implements Host {
   public Function<String, CompletableFuture<Optional<PeerIdentity>>> identities =
       address -> CompletableFuture.completedFuture(Optional.empty());
 
+  /** Logs nothing, because the test judges the failure. */
+  @Override
+  public void serverFailed(String id, Throwable cause) {}
+
+  /** Drops the task, because a run must not depend on a real clock. */
+  @Override
+  public void scheduleWatchdog(long delayNanos, Runnable task) {}
+
   @Override
   public final Transport transport() {
     return new Transport() {

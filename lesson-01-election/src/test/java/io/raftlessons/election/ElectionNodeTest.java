@@ -143,6 +143,16 @@ class ElectionNodeTest {
   }
 
   @Test
+  void statsOfAServerThatWasShutDownSaySo() {
+    start(3);
+    run(1000);
+    ElectionNode node = leader().node;
+    var unused = node.shutdown();
+    run(1);
+    assertThat(node.stats()).containsEntry("state", "SHUTDOWN");
+  }
+
+  @Test
   void leaderStaysWhileTheGroupIsHealthy() {
     start(3);
     run(1000);

@@ -1,6 +1,7 @@
 package io.raftlessons.replication;
 
 import io.raftlessons.runtime.EventLoop;
+import io.raftlessons.runtime.Host;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -20,12 +21,16 @@ final class LastTasks {
   /** How long a caller waits for the state machine. The server itself waits without a limit. */
   private static final long CALLER_WAIT_SECONDS = 30;
 
+  /** The time between two checks whether the raft loop still runs tasks. */
+  private static final long WATCHDOG_SECONDS = CALLER_WAIT_SECONDS / 2;
+
   /**
    * @param calls names the calls of the program that run on the loop
    */
   private record MachineLoop(EventLoop loop, String calls) {}
 
   private final String serverId;
+  private final Host host;
   private final EventLoop raft;
   private final EventLoop io;
   private final Queue<MachineLoop> machineLoops = new ArrayDeque<>();
@@ -37,8 +42,9 @@ final class LastTasks {
   /** The loop whose last task has not ended; null while the server waits for none of them. */
   private volatile @Nullable MachineLoop busy;
 
-  LastTasks(String serverId, EventLoop raft, EventLoop io) {
+  LastTasks(String serverId, Host host, EventLoop raft, EventLoop io) {
     this.serverId = serverId;
+    this.host = host;
     this.raft = raft;
     this.io = io;
   }
@@ -111,6 +117,33 @@ final class LastTasks {
     } else {
       whenEnded(() -> caller.succeed(null));
       failLater(caller);
+      watchLoopsLater(caller, new AtomicBoolean(true));
+    }
+  }
+
+  /**
+   * @param raftLoopRuns whether the raft loop has run a task after the previous check
+   */
+  private void watchLoopsLater(ServerFuture<@Nullable Void> caller, AtomicBoolean raftLoopRuns) {
+    host.scheduleWatchdog(WATCHDOG_SECONDS * 1_000_000_000, () -> watchLoops(caller, raftLoopRuns));
+  }
+
+  /** Answers the caller if the program has ended the host's threads before the server. */
+  private void watchLoops(ServerFuture<@Nullable Void> caller, AtomicBoolean raftLoopRuns) {
+    if (caller.isDone() || ended.isDone()) {
+      caller.complete(null); // The host may run no more callbacks.
+    } else if (raftLoopRuns.getAndSet(false)) {
+      watchLoopsLater(caller, raftLoopRuns);
+      raft.execute(() -> raftLoopRuns.set(true));
+    } else {
+      caller.completeExceptionally(
+          new IOException(
+              "server "
+                  + serverId
+                  + " cannot shut down, because its raft loop has run no task for "
+                  + WATCHDOG_SECONDS
+                  + " s. The server may still use its stores. End the threads of a Host only after"
+                  + " the shutdown, or implement EventLoop.whenClosed"));
     }
   }
 

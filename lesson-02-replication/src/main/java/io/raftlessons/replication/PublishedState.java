@@ -93,11 +93,12 @@ final class PublishedState implements StepObserver {
    *
    * @param lastContact how long ago a leader was heard; empty if never
    */
-  Map<String, String> stats(Standing.Status now, int peers, Optional<Duration> lastContact) {
+  Map<String, String> stats(Standing standing, int peers, Optional<Duration> lastContact) {
+    Standing.Status now = standing.status();
     Indexes at = indexes;
     Reads.Counts counts = readCounts;
     Map<String, String> stats = new TreeMap<>();
-    stats.put("state", now.role().toString());
+    stats.put("state", standing.stateOf(now));
     stats.put("term", Long.toString(now.term()));
     stats.put("leader", now.leader());
     stats.put("failure", now.failure().map(Throwable::toString).orElse("none"));

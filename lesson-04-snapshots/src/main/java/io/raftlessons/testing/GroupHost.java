@@ -54,6 +54,14 @@ record GroupHost(SimHost host, OpenFutures futures, BooleanSupplier hasCrashed)
     return host.loop(name);
   }
 
+  /** Logs nothing, because the test judges the failure. */
+  @Override
+  public void serverFailed(String id, Throwable cause) {}
+
+  /** Drops the task, because a run must not depend on a real clock. */
+  @Override
+  public void scheduleWatchdog(long delayNanos, Runnable task) {}
+
   @Override
   public Transport transport() {
     return host.transport();

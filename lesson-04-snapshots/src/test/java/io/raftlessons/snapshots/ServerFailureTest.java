@@ -123,6 +123,13 @@ class ServerFailureTest {
   }
 
   @Test
+  void statsOfAClosedServerSayThatItIsShutDown() throws Exception {
+    assertThat(raft.stats()).containsEntry("state", "LEADER");
+    raft.close();
+    assertThat(raft.stats()).containsEntry("state", "SHUTDOWN").containsEntry("failure", "none");
+  }
+
+  @Test
   void machineThatReturnsNullIsNamed() {
     machine = batch -> null;
     assertThatCommandStopsServer("the state machine gave null instead of a list of results");

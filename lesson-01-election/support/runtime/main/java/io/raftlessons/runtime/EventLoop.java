@@ -54,7 +54,8 @@ public interface EventLoop {
   /**
    * Runs the task when this loop is closed, after its last task; at once if the loop is already
    * closed. Callers use it to fail futures that this loop would have completed. The default
-   * implementation is for loops that cannot be closed: it never runs the task.
+   * implementation is for loops that cannot be closed: it never runs the task. If such a loop ends
+   * before its server was shut down, the server's open calls never complete.
    *
    * @return a timer that cancels the call and releases the task
    */

@@ -1,7 +1,10 @@
 package io.raftlessons.runtime;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
+import org.slf4j.LoggerFactory;
 
 /**
  * The environment of a server. A real host has real parts only, a simulated one simulated parts
@@ -51,8 +54,25 @@ public interface Host {
   default void limitCallbacks(long nanos) {}
 
   /**
-   * Called on the raft loop when a server of this host has stopped by itself. {@link RealHost} logs
-   * the cause.
+   * Called on the raft loop when a server of this host has stopped by itself. By default, the host
+   * logs the cause under the name of its class.
    */
-  default void serverFailed(String id, Throwable cause) {}
+  default void serverFailed(String id, Throwable cause) {
+    LoggerFactory.getLogger(getClass())
+        .error(
+            "server {} has stopped by itself: {}. Shut the server down and keep its data. Fix the"
+                + " cause before you start it again",
+            id,
+            cause.toString(),
+            cause);
+  }
+
+  /**
+   * Runs a task after a delay, even if the loops have ended. A shutdown then fails instead of
+   * waiting for them forever. By default, the task runs on a thread of the JDK. A host may drop the
+   * task if its loops never end, or if they implement {@link EventLoop#whenClosed}.
+   */
+  default void scheduleWatchdog(long delayNanos, Runnable task) {
+    CompletableFuture.delayedExecutor(delayNanos, TimeUnit.NANOSECONDS).execute(task);
+  }
 }

@@ -252,15 +252,9 @@ public final class RealHost implements Host, AutoCloseable {
     }
   }
 
+  /** Drops the task, because the loops of this host report their end. */
   @Override
-  public void serverFailed(String id, Throwable cause) {
-    LOG.error(
-        "server {} has stopped by itself: {}. Shut the server down and keep its data. Fix the"
-            + " cause before you start it again",
-        id,
-        cause.toString(),
-        cause);
-  }
+  public void scheduleWatchdog(long delayNanos, Runnable task) {}
 
   /**
    * Lets running tasks finish and drops the tasks that wait on the loops. Callbacks that were

@@ -146,6 +146,14 @@ public final class SimHost implements Host {
         name, n -> new SimLoop(world.timeline(), this, index * 8 + loops.size()));
   }
 
+  /** Logs nothing, because the test judges the failure. */
+  @Override
+  public void serverFailed(String id, Throwable cause) {}
+
+  /** Drops the task, because a run must not depend on a real clock. */
+  @Override
+  public void scheduleWatchdog(long delayNanos, Runnable task) {}
+
   @Override
   public Transport transport() {
     return transport;

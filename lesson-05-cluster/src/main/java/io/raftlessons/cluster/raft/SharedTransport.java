@@ -29,7 +29,6 @@ import java.util.random.RandomGenerator;
 public final class SharedTransport implements Transport {
   private static final Consumer<Envelope> NOBODY = envelope -> {};
 
-  /** Does not pass on {@link Host#serverFailed}, because a node logs its failure itself. */
   private record SharingHost(Host host, Transport transport) implements Host {
     @Override
     public EventLoop loop(String name) {
@@ -54,6 +53,15 @@ public final class SharedTransport implements Transport {
     @Override
     public Executor callbacks() {
       return host.callbacks();
+    }
+
+    /** Logs nothing, because a node logs its failure itself. */
+    @Override
+    public void serverFailed(String id, Throwable cause) {}
+
+    @Override
+    public void scheduleWatchdog(long delayNanos, Runnable task) {
+      host.scheduleWatchdog(delayNanos, task);
     }
   }
 

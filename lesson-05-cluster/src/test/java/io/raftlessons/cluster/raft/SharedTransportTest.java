@@ -11,7 +11,7 @@ class SharedTransportTest {
   /** A node logs why it stops, together with advice for its operator. */
   @Test
   void failureOfRaftServerIsNotLoggedByItsHost() {
-    CapturedLog log = new CapturedLog(RealHost.class);
+    CapturedLog log = new CapturedLog("io.raftlessons");
     InmemTransport transport = new InmemTransport("node-1");
     try (log;
         RealHost host = new RealHost("node-1", transport)) {
