@@ -1,7 +1,9 @@
 package io.raftlessons.runtime;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -15,8 +17,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs callbacks one after the other, in the order in which they were posted. If one blocks,
  * another thread runs the following ones. So a callback may wait for a future that another callback
- * completes. The last thread must not wait for a future of a server, because no thread would be
- * left to complete that future.
+ * completes. The last thread must not wait for a future that needs these threads, because none
+ * would be left to complete that future.
  *
  * <p>A thread that waits for a socket looks like one that computes. Such a callback counts as
  * blocked only after a longer time, so a series of shorter ones delays all callbacks behind it.
@@ -236,6 +238,30 @@ final class CallbackThreads implements Executor {
     return threads.awaitTermination(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
   }
 
+  /**
+   * Returns whether a future of the given executor may need one of these threads. That is the case
+   * too if the last thread of that executor waits for such a future. Call this without the lock.
+   */
+  private boolean isNeededBy(@Nullable Executor completing) {
+    List<CallbackThreads> seen = new ArrayList<>(List.of(this));
+    Executor next = completing;
+    while (next instanceof CallbackThreads other && !seen.contains(other)) {
+      seen.add(other);
+      next = other.awaitedByLastThread();
+      if (next == null) {
+        return false;
+      }
+    }
+    return true; // An executor of another class may pass its tasks to these threads.
+  }
+
+  /** Returns the executor for which the last thread waits; null if no such thread waits. */
+  private @Nullable Executor awaitedByLastThread() {
+    synchronized (lock) {
+      return turn != null && workers == MOST_THREADS ? turn.awaited : null;
+    }
+  }
+
   private void runSafely(Runnable callback) {
     try {
       callback.run();
@@ -246,16 +272,19 @@ final class CallbackThreads implements Executor {
   }
 
   /** Runs callbacks on one thread until none waits or another worker has the turn. */
-  private final class Worker implements Runnable {
+  private final class Worker implements Runnable, OwnThreads.Waiter {
     /** The thread that runs this worker; null until it has begun. */
     private @Nullable Thread thread;
 
     private @Nullable Posted running;
     private int taken;
 
+    /** The executor that completes the future for which this worker waits; else null. */
+    private @Nullable Executor awaited;
+
     @Override
     public void run() {
-      OwnThreads.adopt(this::beforeWait);
+      OwnThreads.adopt(this);
       for (Posted next = next(); next != null; next = next()) {
         runSafely(next.callback());
       }
@@ -280,16 +309,28 @@ final class CallbackThreads implements Executor {
       }
     }
 
-    /** Refuses a wait for a future if no other thread could run the callbacks meanwhile. */
-    private void beforeWait() {
+    /** Refuses a wait for a future if no other thread could complete the future meanwhile. */
+    @Override
+    public void beforeWait(@Nullable Executor completing) {
       synchronized (lock) {
-        if (turn == this && workers == MOST_THREADS) {
-          throw new IllegalStateException(
-              (MOST_THREADS - 1)
-                  + " callbacks are blocked, and this one would block the last thread that can"
-                  + " complete futures. Continue with thenCompose instead of join or get."
-                  + " The call that the callback waits for goes on, and may take effect");
+        if (turn != this || workers < MOST_THREADS) {
+          return;
         }
+        awaited = completing;
+      }
+      if (isNeededBy(completing)) {
+        throw new IllegalStateException(
+            (MOST_THREADS - 1)
+                + " callbacks are blocked, and this one would block the last thread that can"
+                + " complete futures. Continue with thenCompose instead of join or get."
+                + " The call that the callback waits for goes on, and may take effect");
+      }
+    }
+
+    @Override
+    public void afterWait() {
+      synchronized (lock) {
+        awaited = null;
       }
     }
 

@@ -1,5 +1,6 @@
 package io.raftlessons.runtime;
 
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,19 +9,26 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public final class OwnThreads {
-  /** The action for {@link #beforeWait}; null on a thread that is not the library's. */
-  private static final ThreadLocal<@Nullable Runnable> BEFORE_WAIT = new ThreadLocal<>();
+  /** A thread's side of {@link #beforeWait} and {@link #afterWait}. */
+  interface Waiter {
+    default void beforeWait(@Nullable Executor completing) {}
+
+    default void afterWait() {}
+  }
+
+  /** Null on a thread that is not the library's. */
+  private static final ThreadLocal<@Nullable Waiter> WAITER = new ThreadLocal<>();
 
   private OwnThreads() {}
 
   /** Marks the current thread as the library's. */
   static void adopt() {
-    adopt(() -> {});
+    adopt(new Waiter() {});
   }
 
-  /** Marks the current thread as the library's, with the action for {@link #beforeWait}. */
-  static void adopt(Runnable beforeWait) {
-    BEFORE_WAIT.set(beforeWait);
+  /** Marks the current thread as the library's, and reports its waits. */
+  static void adopt(Waiter waiter) {
+    WAITER.set(waiter);
   }
 
   /**
@@ -28,7 +36,7 @@ public final class OwnThreads {
    * threads, and the flag would fail the next wait or file operation of an unrelated call.
    */
   public static void clearInterrupt() {
-    if (Thread.currentThread().isInterrupted() && BEFORE_WAIT.get() != null) {
+    if (Thread.currentThread().isInterrupted() && WAITER.get() != null) {
       Thread.interrupted();
     }
   }
@@ -36,12 +44,22 @@ public final class OwnThreads {
   /**
    * Announces that the current thread is about to wait for a future of a server.
    *
-   * @throws IllegalStateException if the wait would block the last thread for callbacks
+   * @param completing the only executor that the future needs; null if the future may need others
+   * @throws IllegalStateException if the wait would block the last thread that can complete the
+   *     future
    */
-  public static void beforeWait() {
-    Runnable action = BEFORE_WAIT.get();
-    if (action != null) {
-      action.run();
+  public static void beforeWait(@Nullable Executor completing) {
+    Waiter waiter = WAITER.get();
+    if (waiter != null) {
+      waiter.beforeWait(completing);
+    }
+  }
+
+  /** Announces that the current thread waits for no future. */
+  public static void afterWait() {
+    Waiter waiter = WAITER.get();
+    if (waiter != null) {
+      waiter.afterWait();
     }
   }
 
