@@ -188,13 +188,22 @@ final class Applier {
     return batch;
   }
 
-  /** Returns the first entries of a list, and puts the others in front of the waiting tasks. */
+  /**
+   * Returns the first entries of a list, and puts the others in front of the waiting tasks. Only
+   * commands count toward the limit, because a smaller call saves no time on other entries.
+   */
   private List<Entry> takeUpTo(int limit, List<Entry> entries) {
     if (entries.size() <= limit) {
       return entries;
     }
-    waiting.addFirst(new Committed(entries.subList(limit, entries.size())));
-    return entries.subList(0, limit);
+    int end = 0;
+    for (int commands = 0; commands < limit && end < entries.size(); end++) {
+      commands += isNewCommand(entries.get(end)) ? 1 : 0;
+    }
+    if (end < entries.size()) {
+      waiting.addFirst(new Committed(entries.subList(end, entries.size())));
+    }
+    return entries.subList(0, end);
   }
 
   private void applyNow(List<Entry> entries) {

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class ApplierTest {
@@ -369,5 +370,23 @@ class ApplierTest {
     assertThat(batches).extracting(List::size).containsExactly(3, 2, 1, 1);
     assertThat(kept).containsExactly("view at 5", "after [1, 2, 3, 4, 5, 6]");
     assertThat(reads).hasSize(1);
+  }
+
+  @Test
+  void entriesWithoutCommandsAreNotSplitAfterSlowCommands() {
+    answers =
+        batch -> {
+          loop.now += batch.size() * SECOND;
+          return batch.stream().map(StateMachine.Command::data).toList();
+        };
+    applier.apply(List.of(entry(1, 1)));
+    applier.apply(List.of(entry(2, 1), entry(3, 1), entry(4, 1)));
+    loop.runAll();
+    done.clear();
+    applier.apply(LongStream.range(5, 1005).mapToObj(ApplierTest::noop).toList());
+    applier.apply(LongStream.range(1005, 1015).mapToObj(index -> entry(index, 1)).toList());
+    loop.runAll();
+    // A database pays a transaction for each batch. The commands are still split.
+    assertThat(done.get(0).entries()).hasSizeBetween(1000, 1002);
   }
 }

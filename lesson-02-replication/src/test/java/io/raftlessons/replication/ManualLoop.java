@@ -4,13 +4,16 @@ import io.raftlessons.runtime.EventLoop;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** A loop without a clock, whose tasks run only when the test runs them. */
+/** A loop without timers, whose tasks run only when the test runs them. */
 final class ManualLoop implements EventLoop {
   private final Deque<Runnable> tasks = new ArrayDeque<>();
 
+  /** The time in nanoseconds, which only the test changes. */
+  long now;
+
   @Override
   public long now() {
-    return 0;
+    return now;
   }
 
   @Override
