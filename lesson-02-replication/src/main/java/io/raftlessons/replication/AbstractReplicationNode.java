@@ -91,8 +91,7 @@ public abstract class AbstractReplicationNode {
 
   /**
    * Completes when this server has applied everything that was in its log before this call, and the
-   * earlier calls of {@code apply} that it has accepted. The barrier can overtake an open call of
-   * {@code submit}, so wait for the future of that call. Fails like {@link #apply(byte[])}.
+   * earlier calls of {@code apply} that it has accepted. Fails like {@link #apply(byte[])}.
    */
   public CompletableFuture<Applied> barrier() {
     return propose(Entry.Type.BARRIER, ByteString.EMPTY);

@@ -4,9 +4,11 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Limits the total size of open calls. Thread-safe. */
 final class CallBudget {
+  private final long total;
   private final AtomicLong free;
 
   CallBudget(long size) {
+    total = size;
     free = new AtomicLong(size);
   }
 
@@ -17,6 +19,10 @@ final class CallBudget {
     }
     release(size);
     return false;
+  }
+
+  boolean isUnused() {
+    return free.get() == total;
   }
 
   void release(int size) {

@@ -50,7 +50,8 @@ final class RaftWiring {
       Restores restores,
       SubmitReceiver receiver,
       Submissions submissions,
-      SubmitCalls submits) {}
+      SubmitCalls submits,
+      WaitingBarriers barriers) {}
 
   /** The setup as the caller has passed it. */
   private final Raft.Setup given;
@@ -137,7 +138,14 @@ final class RaftWiring {
             stored.log(),
             history,
             parts.replication());
-    return new Protocol(parts, snapshotPart, restores, receiver, submissions, submits);
+    return new Protocol(
+        parts,
+        snapshotPart,
+        restores,
+        receiver,
+        submissions,
+        submits,
+        new WaitingBarriers(submits));
   }
 
   /** Creates the observers that log each turn's changes, and publish the state of the snapshots. */
@@ -168,7 +176,8 @@ final class RaftWiring {
                     protocol.snapshotPart(),
                     protocol.restores(),
                     protocol.receiver(),
-                    protocol.submissions())),
+                    protocol.submissions(),
+                    protocol.barriers())),
             loaded.stored(),
             loaded.cursor(),
             host);
@@ -202,10 +211,20 @@ final class RaftWiring {
     protocol.receiver().connect(replica);
     SubmitCalls submits = protocol.submits();
     replica.onStop(submits::stop);
+    replica.onStop(protocol.barriers()::stop);
     var reads = new RepeatedReads(replica, host.loop("raft"), setup.config().heartbeatNanos());
     Raft raft =
         new Raft(
-            protocol.parts(), replica, host, published, snapshotIo, taker, calls, submits, reads);
+            protocol.parts(),
+            replica,
+            host,
+            published,
+            snapshotIo,
+            taker,
+            calls,
+            submits,
+            protocol.barriers(),
+            reads);
 
     taker.begin();
     replica.start();

@@ -82,6 +82,25 @@ final class SubmitCalls {
     return future;
   }
 
+  /** Returns whether no call is open or on its way to the raft loop. Thread-safe. */
+  boolean isIdle() {
+    return budget.isUnused();
+  }
+
+  /** Returns the id of the latest call. Thread-safe. */
+  long lastId() {
+    return lastId.get();
+  }
+
+  /** Returns the lowest id of an open call; {@code Long.MAX_VALUE} if none is open. */
+  long oldestId() {
+    long oldest = Long.MAX_VALUE;
+    for (Call call : open) {
+      oldest = Math.min(oldest, call.id());
+    }
+    return oldest;
+  }
+
   int size() {
     return open.size();
   }
