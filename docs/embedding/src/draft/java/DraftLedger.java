@@ -4,7 +4,6 @@ import io.raftlessons.replication.StateMachine;
 import io.raftlessons.replication.UnknownCommandException;
 import io.raftlessons.testing.StateMachineCheck;
 import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Collections;
@@ -79,16 +78,16 @@ public final class DraftLedger implements StateMachine {
   @Override
   public Snapshot snapshot() {
     var view = tables().stream().map(Collections::unmodifiableMap).toList();
-    return stream -> {
-      var out = new DataOutputStream(stream);
-      for (Map<String, Long> table : view) {
-        out.writeInt(table.size());
-        for (Map.Entry<String, Long> row : table.entrySet()) {
-          out.writeUTF(row.getKey());
-          out.writeLong(row.getValue());
-        }
-      }
-    };
+    return Snapshot.ofData(
+        out -> {
+          for (Map<String, Long> table : view) {
+            out.writeInt(table.size());
+            for (Map.Entry<String, Long> row : table.entrySet()) {
+              out.writeUTF(row.getKey());
+              out.writeLong(row.getValue());
+            }
+          }
+        });
   }
 
   @Override

@@ -65,7 +65,7 @@ public final class Main implements StateMachine {
 
   @Override
   public Snapshot snapshot() {
-    return out -> {};
+    return Snapshot.ofData(out -> {});
   }
 
   @Override

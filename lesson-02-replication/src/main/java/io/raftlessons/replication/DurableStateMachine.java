@@ -46,7 +46,8 @@ public interface DurableStateMachine extends StateMachine {
    * UnknownCommandException}. The server never delivers a command again once the stored checkpoint
    * has passed it. {@link StateMachine#apply} tells unknown commands from invalid ones.
    *
-   * @param batch empty if only the checkpoint advances, because the entries are not commands
+   * @param batch empty if only the checkpoint advances, because the entries are not commands, or if
+   *     the checkpoint is {@link Checkpoint#RESTORING}
    * @return the results, as for {@link StateMachine#apply}
    */
   List<byte[]> apply(List<Command> batch, Checkpoint checkpoint);
@@ -66,8 +67,9 @@ public interface DurableStateMachine extends StateMachine {
    * transaction. A machine that needs several transactions stores {@link Checkpoint#RESTORING} in
    * the first one, and the given checkpoint in the last one.
    *
-   * <p>A failed read throws an unchecked exception, so roll back in {@code finally}. Never store
-   * the checkpoint after an exception: the next start would take the partial state for the whole.
+   * <p>A failed read throws an unchecked exception, so roll back in {@code finally}. If this method
+   * swallows that exception and returns, the server replaces the checkpoint by {@link
+   * Checkpoint#RESTORING} with an empty {@link #apply(List, Checkpoint)}, and stops.
    *
    * @param checkpoint has the index of the snapshot. It replaces any checkpoint in the snapshot's
    *     content, which may come from another server or group

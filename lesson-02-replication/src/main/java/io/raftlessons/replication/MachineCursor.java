@@ -2,15 +2,19 @@ package io.raftlessons.replication;
 
 import io.raftlessons.replication.DurableStateMachine.Checkpoint;
 import io.raftlessons.replication.StateMachine.Command;
+import io.raftlessons.runtime.Reasons;
 import io.raftlessons.runtime.StableStore;
 import io.raftlessons.wire.Entry;
 import io.raftlessons.wire.HardState;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A state machine with the place in the log at which it resumes. Only a {@link DurableStateMachine}
@@ -23,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 public final class MachineCursor {
   /** The beginning of each refusal that concerns the machine's state, and not the directory. */
   private static final String STORED_UP_TO = "the state machine has stored its state up to index ";
+
+  private static final Logger LOG = LoggerFactory.getLogger(MachineCursor.class);
 
   private final StateMachine machine;
   private final long directoryId;
@@ -205,10 +211,11 @@ public final class MachineCursor {
 
   /** Restores the snapshot that ends with this entry, unless the machine includes the entry. */
   public void restore(long index, long term, MachineRestore state) throws IOException {
-    state.into(
-        machine instanceof DurableStateMachine durable
-            ? new RestoreTarget(durable, new Checkpoint(index, term, directoryId))
-            : machine);
+    if (machine instanceof DurableStateMachine durable) {
+      new RestoreTarget(durable, new Checkpoint(index, term, directoryId)).restoreFrom(state);
+    } else {
+      state.into(machine);
+    }
   }
 
   StateMachine machine() {
@@ -219,16 +226,47 @@ public final class MachineCursor {
   private final class RestoreTarget implements StateMachine {
     private final DurableStateMachine durable;
     private final Checkpoint at;
+    private boolean hasStoredCheckpoint;
 
     RestoreTarget(DurableStateMachine durable, Checkpoint at) {
       this.durable = durable;
       this.at = at;
     }
 
+    void restoreFrom(MachineRestore state) throws IOException {
+      try {
+        state.into(this);
+      } catch (Throwable e) {
+        if (hasStoredCheckpoint) {
+          withdrawCheckpoint(e);
+        }
+        throw e;
+      }
+    }
+
+    /**
+     * Marks the state as incomplete. The machine has returned from a restore that failed, so it has
+     * swallowed a failed read. The next start would take a part of the state for the whole.
+     */
+    private void withdrawCheckpoint(Throwable failure) {
+      try {
+        MachineGuard.run(() -> durable.apply(new ArrayList<>(), Checkpoint.RESTORING));
+      } catch (Throwable e) {
+        LOG.error(
+            "the state machine has stored the checkpoint {} although its restore failed ({}), and"
+                + " cannot store Checkpoint.RESTORING in its place. Its state may be incomplete."
+                + " Move that state aside, and start the server with an empty state",
+            at.index(),
+            Reasons.of(failure),
+            e);
+      }
+    }
+
     @Override
     public void restore(InputStream snapshot) throws IOException {
       if (!includes(at.index(), at.term())) {
         durable.restore(snapshot, at);
+        hasStoredCheckpoint = true;
         resumed = at;
       }
     }

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>After a failed change, the state is unknown, so the machine gets no further call.
  *   <li>A call leaves no interrupt flag behind on the library's threads.
  *   <li>A failed read or write of a snapshot fails the call, even if the machine ignores it.
+ *   <li>A view that has not flushed its own buffer fails its snapshot.
  * </ul>
  *
  * <p>An instance guards the calls of one apply loop. The static methods may run on any thread.
@@ -161,16 +162,17 @@ public final class MachineGuard {
    * Lets a view write its whole content through a buffered stream. The sink stays open.
    *
    * @param isShutDown ends the stream, so that a shutdown does not wait for a large snapshot
-   * @throws IOException the exception of the first failed write, or else that of the view
+   * @throws IOException the exception of the first failed write, or else that of the view. Also if
+   *     the view may have left bytes in a buffer of its own
    */
   public static void write(Snapshot view, OutputStream sink, BooleanSupplier isShutDown)
       throws IOException {
     StreamFailure failure = new StreamFailure(isShutDown);
-    OutputStream out = new MachineOutput(sink, failure);
+    MachineOutput out = new MachineOutput(sink, failure);
     try {
       failure.requireUsable();
       run(() -> view.writeTo(out));
-      out.flush();
+      out.finish();
     } finally {
       failure.rethrow();
     }

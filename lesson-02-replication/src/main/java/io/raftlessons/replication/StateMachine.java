@@ -1,8 +1,14 @@
 package io.raftlessons.replication;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.BufferedWriter;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
 import java.util.List;
 
 /**
@@ -45,9 +51,10 @@ public interface StateMachine {
    * has shut its server down. Do not call {@code System.exit} here: a shutdown hook that stops the
    * server would wait 30 seconds for this call.
    *
-   * <p>Commands that have waited for a busy machine arrive together, in calls that take about one
-   * election timeout at most. So the batches differ between servers. In the direct mode, only a
-   * {@link BatchingStateMachine} gets several commands in a call.
+   * <p>Commands that have waited for a busy machine arrive together, so the batches differ between
+   * servers. Once the server has measured calls of different sizes, it keeps a call to about one
+   * election timeout. Until then, as in the replay after a start, a call can take longer. In the
+   * direct mode, only a {@link BatchingStateMachine} gets several commands in a call.
    *
    * <p>A command is <em>invalid</em> if this version understands it, and every version refuses it.
    * Return a result that says so. A command is <em>unknown</em> if this version cannot tell what it
@@ -85,16 +92,48 @@ public interface StateMachine {
    */
   void restore(InputStream snapshot) throws IOException;
 
-  /** A view of the state. */
+  /** A view of the state. {@link #ofText} and {@link #ofData} create one. */
   interface Snapshot {
+    /** Code that writes a state to a {@code Writer} or a stream, which it need not flush. */
+    interface Content<T> {
+      void writeTo(T out) throws IOException;
+    }
+
+    /**
+     * Returns a view that writes text in UTF-8, and then closes the stream. Half of a surrogate
+     * pair fails the snapshot, because a restore would return another character.
+     */
+    static Snapshot ofText(Content<Writer> content) {
+      return out -> {
+        Writer text = new BufferedWriter(new OutputStreamWriter(out, UTF_8.newEncoder()));
+        content.writeTo(text);
+        text.close();
+      };
+    }
+
+    /** Returns a view that writes binary data, and then closes the stream. */
+    static Snapshot ofData(Content<DataOutputStream> content) {
+      return out -> {
+        DataOutputStream data = new DataOutputStream(out);
+        content.writeTo(data);
+        data.close();
+      };
+    }
+
     /**
      * Writes the state. Called on a different thread than {@link StateMachine#apply}. The method
      * may close the stream. A slow call also delays the snapshots that this server sends and
      * receives.
      *
      * <p>The stream is buffered, and the server flushes it. A failed write fails the snapshot, even
-     * if this method swallows the exception. Flush each {@code Writer} or buffer of your own,
-     * because the server cannot tell a truncated snapshot from a complete one.
+     * if this method swallows the exception.
+     *
+     * <p>The snapshot also fails if this method neither writes to the stream nor closes it, or if
+     * it has written through a {@code Writer}, {@code BufferedOutputStream}, {@code
+     * DeflaterOutputStream} or {@code ObjectOutputStream} that it has not flushed or closed. Close
+     * the outermost one, because the server cannot detect every cut: it misses a buffer that has
+     * never been full if other bytes precede it, a gzip stream that is only flushed, and buffers of
+     * other classes.
      */
     void writeTo(OutputStream out) throws IOException;
   }

@@ -2,6 +2,7 @@ package io.raftlessons.testing;
 
 import io.raftlessons.replication.DurableStateMachine;
 import io.raftlessons.replication.DurableStateMachine.Checkpoint;
+import io.raftlessons.replication.MachineGuard;
 import io.raftlessons.replication.ReleasableSnapshot;
 import io.raftlessons.replication.StateMachine;
 import io.raftlessons.replication.StateMachine.Command;
@@ -181,7 +182,7 @@ final class Replica<M extends StateMachine> implements AutoCloseable {
 
   private static byte[] bytesOf(Snapshot view) throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    view.writeTo(out);
+    MachineGuard.write(view, out, () -> false);
     return out.toByteArray();
   }
 

@@ -11,7 +11,7 @@ import java.util.Optional;
 enum Variation {
   PLAIN(
       "With one command at a time",
-      "the machine breaks a rule of StateMachine. apply() must return one result for each command, even for an invalid one, and must change neither commands nor earlier results. The generator must return only commands that this version knows") {
+      "the machine breaks a rule of StateMachine. apply() must return one result for each command, even for an invalid one, and must change neither commands nor earlier results. writeTo() fails after a missing flush(). The generator must return only commands that this version knows") {
     @Override
     void play(Trial trial, Replica<?> replica) {
       // The trial has already made the plain run.

@@ -259,7 +259,7 @@ class Chapter11Test {
     @Override
     public Snapshot snapshot() {
       var copy = (Properties) owners.clone();
-      return out -> copy.store(out, null);
+      return Snapshot.ofData(out -> copy.store(out, null));
     }
 
     @Override

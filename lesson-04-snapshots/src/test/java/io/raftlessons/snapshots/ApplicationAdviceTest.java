@@ -60,7 +60,7 @@ class ApplicationAdviceTest {
 
     @Override
     public Snapshot snapshot() {
-      return out -> {};
+      return Snapshot.ofData(out -> {});
     }
 
     @Override

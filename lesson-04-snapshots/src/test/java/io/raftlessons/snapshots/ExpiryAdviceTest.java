@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlessons.replication.StateMachine;
 import io.raftlessons.testing.StateMachineCheck;
 import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
@@ -49,15 +48,15 @@ class ExpiryAdviceTest {
     @Override
     public Snapshot snapshot() {
       Map<String, Hold> copy = new TreeMap<>(holds);
-      return stream -> {
-        DataOutputStream out = new DataOutputStream(stream);
-        out.writeInt(copy.size());
-        for (Map.Entry<String, Hold> reservation : copy.entrySet()) {
-          out.writeUTF(reservation.getKey());
-          out.writeUTF(reservation.getValue().customer());
-          out.writeLong(reservation.getValue().end());
-        }
-      };
+      return Snapshot.ofData(
+          out -> {
+            out.writeInt(copy.size());
+            for (Map.Entry<String, Hold> reservation : copy.entrySet()) {
+              out.writeUTF(reservation.getKey());
+              out.writeUTF(reservation.getValue().customer());
+              out.writeLong(reservation.getValue().end());
+            }
+          });
     }
 
     @Override

@@ -21,7 +21,7 @@ class LateObserverTest {
 
     @Override
     public Snapshot snapshot() {
-      return out -> {};
+      return Snapshot.ofData(out -> {});
     }
 
     @Override

@@ -55,7 +55,7 @@ class LeaderJobAdviceTest {
     @Override
     public Snapshot snapshot() {
       byte[] state = encode(version, cents);
-      return out -> out.write(state);
+      return Snapshot.ofData(out -> out.write(state));
     }
 
     @Override

@@ -52,7 +52,7 @@ class ServerFailureTest {
 
     @Override
     public Snapshot snapshot() {
-      return out -> {};
+      return Snapshot.ofData(out -> {});
     }
 
     @Override

@@ -121,7 +121,7 @@ class StartAndStopTest {
 
     @Override
     public Snapshot snapshot() {
-      return out -> {};
+      return Snapshot.ofData(out -> {});
     }
 
     @Override

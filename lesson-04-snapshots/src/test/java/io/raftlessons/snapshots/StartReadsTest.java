@@ -60,7 +60,7 @@ class StartReadsTest {
 
     @Override
     public Snapshot snapshot() {
-      return out -> {};
+      return Snapshot.ofData(out -> {});
     }
 
     @Override

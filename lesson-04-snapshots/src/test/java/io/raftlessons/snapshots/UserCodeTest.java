@@ -18,10 +18,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -59,7 +61,7 @@ class UserCodeTest {
 
     @Override
     public Snapshot snapshot() {
-      return out -> inWriteTo.run();
+      return Snapshot.ofData(out -> inWriteTo.run());
     }
 
     @Override
@@ -213,5 +215,80 @@ class UserCodeTest {
     mayReturn.complete(null);
     await().atMost(SOON).until(() -> waits.stream().allMatch(CompletableFuture::isDone));
     assertThat(waits.subList(0, 255)).noneMatch(CompletableFuture::isCompletedExceptionally);
+  }
+
+  /** Lets 300 callbacks wait for a future, and returns when the last thread has got one. */
+  private static List<CompletableFuture<Applied>> blockAllThreads(
+      Executor callbacks, CompletableFuture<Applied> awaited) {
+    List<Thread> threads = new CopyOnWriteArrayList<>();
+    List<CompletableFuture<Applied>> waits = new ArrayList<>();
+    for (int i = 0; i < 300; i++) {
+      waits.add(
+          CompletableFuture.supplyAsync(
+              () -> {
+                threads.add(Thread.currentThread());
+                return awaited.join();
+              },
+              callbacks));
+    }
+    await()
+        .atMost(SOON)
+        .until(() -> threads.size() >= 256 && threads.get(255).getState() != Thread.State.RUNNABLE);
+    return waits;
+  }
+
+  private Raft openOtherGroup(AtomicReference<Executor> itsCallbacks) throws IOException {
+    Raft other =
+        Raft.builder(RaftConfig.defaults("b"))
+            .bootstrap()
+            .wrapHost(
+                host -> {
+                  itsCallbacks.set(host.callbacks());
+                  return host;
+                })
+            .open(directory.resolve("other"), new Machine());
+    other.read(LINEARIZABLE, () -> 0, SOON).join();
+    return other;
+  }
+
+  @Tag("slow")
+  @Test
+  void allCallbacksOfAnotherGroupMayWaitForThisServer() throws IOException {
+    AtomicReference<Executor> itsCallbacks = new AtomicReference<>();
+    try (Raft other = openOtherGroup(itsCallbacks)) {
+      hangInApply();
+      var waits = blockAllThreads(itsCallbacks.get(), commitOneMore().thenApply(same -> same));
+      mayReturn.complete(null);
+      assertThat(waits).allSatisfy(wait -> assertThat(wait).succeedsWithin(SOON));
+      assertThat(other.apply(COMMAND)).succeedsWithin(SOON);
+    }
+  }
+
+  @Tag("slow")
+  @Test
+  void twoGroupsThatWaitForEachOtherKeepOneThread() throws IOException {
+    AtomicReference<Executor> itsCallbacks = new AtomicReference<>();
+    try (Raft other = openOtherGroup(itsCallbacks)) {
+      hangInApply();
+      var theirs = blockAllThreads(itsCallbacks.get(), commitOneMore());
+      var ours = blockAllThreads(callbacks, other.apply(COMMAND));
+      mayReturn.complete(null);
+      assertThat(theirs).allSatisfy(wait -> assertThat(wait).succeedsWithin(SOON));
+      assertThat(ours.get(0)).succeedsWithin(SOON);
+      assertThat(ours.get(255)).isCompletedExceptionally();
+    }
+  }
+
+  @Tag("slow")
+  @Test
+  void lastThreadMayNotWaitForAFutureThatAnotherGroupComposesWithOurs() throws IOException {
+    try (Raft other = openOtherGroup(new AtomicReference<>())) {
+      hangInApply();
+      var composed = other.apply(COMMAND).thenCompose(first -> raft.apply(COMMAND));
+      var waits = blockAllThreads(callbacks, composed);
+      mayReturn.complete(null);
+      assertThat(waits.get(0)).succeedsWithin(SOON);
+      assertThat(waits.get(255)).isCompletedExceptionally();
+    }
   }
 }

@@ -6,7 +6,6 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /**
  * The state machine of the examples, a list of words. A command adds a word and returns its
@@ -41,8 +40,13 @@ final class Words implements StateMachine {
 
   @Override
   public Snapshot snapshot() {
-    byte[] now = bytes(words.stream().map(word -> word + "\n").collect(Collectors.joining()));
-    return out -> out.write(now);
+    List<String> copy = List.copyOf(words);
+    return Snapshot.ofText(
+        out -> {
+          for (String word : copy) {
+            out.write(word + "\n");
+          }
+        });
   }
 
   @Override
