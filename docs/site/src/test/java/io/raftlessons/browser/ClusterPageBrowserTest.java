@@ -1,10 +1,12 @@
 package io.raftlessons.browser;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
+import com.microsoft.playwright.options.BoundingBox;
 import com.microsoft.playwright.options.ColorScheme;
 import io.raftlessons.cluster.http.HttpSecurity;
 import io.raftlessons.cluster.page.PageNodes;
@@ -18,6 +20,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the cluster page in Chromium. The nodes are admin servers in this JVM. */
 @Tag("slow")
@@ -132,7 +136,7 @@ class ClusterPageBrowserTest {
     await("#source", "live from node-1");
     page.click("#nodes article:first-child >> text=Kill");
     await("#message", "kill 1 done");
-    await("#summary", "node-1 does not answer.");
+    await("#summary", "node-1 is not running (killed).");
     await("#source", "live from node-");
     assertThat(page.textContent("#source")).doesNotContain("node-1");
     await("#timeline", "node-1 does not answer");
@@ -145,7 +149,7 @@ class ClusterPageBrowserTest {
     open(ColorScheme.LIGHT, 1280, 900);
     await("#summary", "All 3 nodes answer");
     nodes.close();
-    await("header.bad #summary", "No node answers.");
+    await("header.bad #summary", "No node answers");
   }
 
   @Test
@@ -201,10 +205,10 @@ class ClusterPageBrowserTest {
     await("#nodes", "node-3");
     page.focus("#nodes article:nth-child(2) >> text=Kill");
     nodes.removed.add(2);
-    await("#summary", "All 2 nodes answer");
+    await("#summary", "only 2 voters");
     page.keyboard().press("Enter");
     nodes.removed.add(3);
-    await("#summary", "The node answers, and every partition has a leader.");
+    await("#summary", "only 1 voter");
     assertThat(nodes.drills).isEmpty();
   }
 
@@ -270,10 +274,248 @@ class ClusterPageBrowserTest {
                   view.requests = { answers: (view.answered_ms - start) / 10, within_ms: {} };
                 }
                 noteRequests(state, state.at_ms);
-                return Math.round(requestsPerSecond('node-1'));
+                return String(requestsPerSecond('node-1'));
               });
             }""");
-    assertThat(rates).isEqualTo(List.of(0, 0, 0, 100, 100));
+    assertThat(rates).isEqualTo(List.of("null", "null", "null", "100", "100"));
+  }
+
+  /** Waits until the page has received the states of some time. */
+  private void watch(int millis) {
+    page.waitForFunction(
+        "until => model.state?.at_ms >= until", (double) System.currentTimeMillis() + millis);
+  }
+
+  private void lead(int node, long epoch) {
+    nodes.leader = 0;
+    nodes.epoch = epoch;
+    nodes.leader = node;
+    watch(2_000);
+  }
+
+  /** A bar of the chart. Its ends are in seconds from the left edge. */
+  private record Bar(String node, double from, double to) {}
+
+  /** Returns the bars of the Raft group in the minute before a time. */
+  private List<Bar> bars(long end) {
+    List<?> drawn =
+        (List<?>)
+            page.evaluate(
+                """
+                end => {
+                  showUntil(end);
+                  const seconds = x => (x - 92) * 60 / ($('chart').clientWidth - 96);
+                  return [...document.querySelectorAll('#chart .run[y="82"]')].map(bar => {
+                    const {x, width} = bar.getBBox();
+                    return [bar.textContent.split(' ')[0], seconds(x), seconds(x + width)].join(' ');
+                  });
+                }""",
+                (double) end);
+    return drawn.stream()
+        .map(bar -> bar.toString().split(" "))
+        .map(bar -> new Bar(bar[0], Double.parseDouble(bar[1]), Double.parseDouble(bar[2])))
+        .toList();
+  }
+
+  @Test
+  void chartAfterAReloadShowsNoLeadershipThatItHasNotShownBefore() {
+    nodes.leader = 0;
+    open(ColorScheme.LIGHT, 1280, 900);
+    watch(1_500);
+    lead(1, 2);
+    lead(0, 2);
+    lead(2, 3);
+    lead(3, 4);
+    nodes.stop(3);
+    lead(1, 5);
+    long end = System.currentTimeMillis();
+    watch(0);
+    List<Bar> before = bars(end).stream().filter(bar -> bar.to() - bar.from() > 1).toList();
+    page.reload();
+    watch(0);
+    List<Bar> after = bars(end).stream().filter(bar -> bar.to() - bar.from() > 1).toList();
+    picture("cluster-page-reloaded");
+
+    assertThat(before)
+        .extracting(Bar::node)
+        .containsExactly("node-1", "node-2", "node-3", "node-1");
+    // The record of node-3 has ended with its process.
+    assertThat(after).extracting(Bar::node).containsExactly("node-1", "node-2", "node-1");
+    List<Bar> survivors = before.stream().filter(bar -> !bar.node().equals("node-3")).toList();
+    for (int i = 0; i < after.size(); i++) {
+      assertThat(after.get(i).from()).isCloseTo(survivors.get(i).from(), within(1.0));
+      assertThat(after.get(i).to()).isCloseTo(survivors.get(i).to(), within(1.0));
+    }
+    assertThat(page.locator("#lane-raft .unknown").count()).isGreaterThanOrEqualTo(3);
+    assertThat(page.textContent("#rates")).contains("unknown");
+  }
+
+  @Test
+  void newPageDoesNotDateAnEarlierFaultToItsOwnStart() {
+    nodes.stop(3);
+    open(ColorScheme.LIGHT, 1280, 900);
+    await("#timeline", "no connection");
+    assertThat(page.locator("#chart .fault").count()).isZero();
+    assertThat(page.textContent("#timeline")).contains("node-3 has not answered since this page");
+  }
+
+  @Test
+  void bannerWarnsOfANodeThatIsCutOff() {
+    nodes.cutOff.add(2);
+    open(ColorScheme.LIGHT, 1280, 900);
+    await("#nodes", "node-3");
+    await("header.bad #summary", "node-2 has no connection to the leader, node-1.");
+    assertThat(page.innerText("#problems")).contains("check the node ports");
+  }
+
+  @Test
+  void clusterWithoutAQuorumHasNoThroughputAndTheBannerSaysWhy() {
+    nodes.stop(2);
+    nodes.stop(3);
+    nodes.leader = 0;
+    nodes.answerClient(1, 200);
+    open(ColorScheme.LIGHT, 1280, 900);
+    await("#nodes", "node-3");
+    for (int i = 0; i < 6; i++) {
+      nodes.answerClient(1, 503);
+      watch(0);
+    }
+    assertThat(page.textContent("#clients")).startsWith("0 requests/s").contains("requests/s fail");
+    assertThat(page.textContent("#summary")).contains("no quorum: 1 of 3 voters answer");
+  }
+
+  @Test
+  void doubleClickOnKillSendsOneRequest() {
+    open(ColorScheme.LIGHT, 1280, 900);
+    page.dblclick("#node-2 >> text=Kill");
+    await("#node-2", "Start");
+    watch(500);
+    assertThat(nodes.drills).containsExactly("kill 2");
+    assertThat(page.locator("#timeline li:has-text('You killed')").count()).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {390, 1280})
+  void buttonsStayInPlaceWhenAMessageAndProblemsAppear(int width) {
+    open(ColorScheme.LIGHT, width, 900);
+    await("#summary", "All 3 nodes answer");
+    String place =
+        "() => document.querySelector('#node-2 button').getBoundingClientRect().y + scrollY";
+    Object before = page.evaluate(place);
+    nodes.leader = 0;
+    page.click("#node-3 >> text=Kill");
+    await("#message", "kill 3 done");
+    await("#summary", "leader");
+    await("#node-3", "Start");
+    assertThat(page.evaluate(place)).isEqualTo(before);
+  }
+
+  @Test
+  void buttonsOnAPhoneAreLargeEnoughForAFinger() {
+    open(ColorScheme.LIGHT, 390, 800);
+    BoundingBox kill = page.locator("#node-1 >> text=Kill").boundingBox();
+    assertThat(Math.min(kill.width, kill.height)).isGreaterThanOrEqualTo(44);
+  }
+
+  private void addEvents(String name) {
+    page.evaluate(
+        """
+        name => takeHistory([...Array(40).keys()].map(i => ({
+          id: name + i, at_ms: Date.now(), kind: 'seal', node: 'node-1', text: name + i })))""",
+        name);
+    await("#timeline", name + 39);
+  }
+
+  @Test
+  void newestEventStaysInViewWhenThePanelShrinksUntilTheUserScrollsBack() {
+    String hidden =
+        "() => { const list = $('timeline'); return list.scrollHeight - list.clientHeight - list.scrollTop; }";
+    open(ColorScheme.LIGHT, 1280, 800);
+    await("#nodes", "node-3");
+    page.evaluate("$('logs').style.height = '600px'");
+    addEvents("first");
+    page.evaluate("$('logs').style.height = ''");
+    addEvents("second");
+    assertThat(((Number) page.evaluate(hidden)).intValue()).isLessThan(2);
+
+    page.evaluate(
+        "() => new Promise(done => { $('timeline').addEventListener('scroll', () => done()); $('timeline').scrollTop = 0; })");
+    addEvents("third");
+    assertThat(page.evaluate("$('timeline').scrollTop")).isEqualTo(0);
+  }
+
+  @Test
+  void eventsAreOneTabStopInWhichArrowKeysChoose() {
+    open(ColorScheme.LIGHT, 1280, 800);
+    await("#nodes", "node-3");
+    addEvents("event");
+    page.focus("#timeline");
+    page.keyboard().press("Tab");
+    assertThat(page.locator("#timeline :focus").count()).isZero();
+    page.focus("#timeline");
+    page.keyboard().press("ArrowUp");
+    page.keyboard().press("ArrowUp");
+    assertThat(focused()).endsWith("event38");
+  }
+
+  @Test
+  void pageFindsCallsAtAnotherNodeAndShowsItsAddressWhenItsOwnNodeIsGone() {
+    nodes.close();
+    nodes = new PageNodes(new HttpSecurity(Optional.empty(), Optional.of(PageNodes.TOKEN)));
+    open(ColorScheme.LIGHT, 1280, 900);
+    page.fill("#token", PageNodes.TOKEN);
+    page.keyboard().press("Enter");
+    await("#source", "live from node-1");
+    nodes.stop(1);
+    await("#source", "live from node-2");
+    page.fill("#find input", "pay");
+    page.press("#find input", "Enter");
+    page.click("#found button");
+    await("#found", "ask the bank");
+    page.click("#source a");
+    page.waitForURL(nodes.url(2) + "/");
+  }
+
+  @Test
+  void pageWithoutAnyNodeShowsNoneAsRunningAndNamesTheCommandThatStartsOne() {
+    open(ColorScheme.LIGHT, 1280, 900);
+    await("#nodes", "Kill");
+    nodes.close();
+    await("#summary", "No node answers");
+    assertThat(page.textContent("#nodes")).doesNotContain("running", "leads", "requests/s");
+    assertThat(page.locator("#nodes button").count()).isZero();
+    assertThat(page.textContent("#summary")).contains("'cluster start 1'");
+    assertThat(page.textContent("#clients")).contains("unknown");
+  }
+
+  @Test
+  void cardsAndChartNameWhatTheyShow() {
+    nodes.stop(3);
+    open(ColorScheme.LIGHT, 1280, 900);
+    await("#node-1", "leads");
+    assertThat(page.textContent("#node-1 .chips")).contains("leads Raft group and partitions 0 1");
+    assertThat(page.getAttribute("#node-1 .chip", "title")).isEqualTo("Raft group, term 1");
+    assertThat(page.textContent("#chart .run")).isEqualTo("node-1 led in term 1");
+    // The launcher has a process for node-3, which does not listen yet.
+    await("#node-3 h2", "starting");
+  }
+
+  @Test
+  void answerOfAProxyIsExplainedWithoutTheTextOfAParser() {
+    open(ColorScheme.LIGHT, 1280, 900);
+    page.route(
+        url -> url.contains("/drills"),
+        route -> route.fulfill(new Route.FulfillOptions().setStatus(502).setBody("<html>")));
+    page.click("#node-2 >> text=Kill");
+    assertThat(page.textContent("#message.bad")).contains("status 502").doesNotContain("JSON");
+  }
+
+  @Test
+  void chosenThemeOutlastsAReload() {
+    open(ColorScheme.LIGHT, 1280, 900);
+    page.click("#theme");
+    page.reload();
+    assertThat(page.evaluate("document.documentElement.dataset.theme")).isEqualTo("dark");
   }
 
   @Test

@@ -246,11 +246,15 @@ public final class AdminServer implements AutoCloseable {
         throw new HttpResponseException(400, "details_after must be the number of an event");
       }
       ObjectNode health = JSON.valueToTree(node.health());
-      body.setAll(health.without(List.of("status", "time_ms", "last_snapshot_index")));
+      body.setAll(health.without(List.of("status", "last_snapshot_index")));
       body.set("requests", JSON.valueToTree(metrics.requests()));
       history.sample();
       body.put("started_ms", history.startedMillis());
       body.set("events", JSON.valueToTree(history.after(Long.parseLong(after))));
+      if (after.equals("0")) {
+        // After its first request, a page sees for itself who leads.
+        body.set("leaderships", JSON.valueToTree(history.leaderships()));
+      }
     }
     json(request, body);
   }

@@ -10,8 +10,10 @@ import io.raftlessons.cluster.partition.PartitionStatus.Mode;
 import io.raftlessons.cluster.partition.PartitionStatus.SegmentStatus;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Executors;
@@ -22,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The latest events of a node, for the cluster page. A thread compares the node's state with the
- * previous one each second, and whenever the page asks. Thread-safe.
+ * The latest events and leaderships of a node, for the cluster page. A thread compares the node's
+ * state with the previous one each second, and whenever the page asks. Thread-safe.
  */
 public final class NodeHistory implements AutoCloseable {
   public enum Kind {
@@ -75,6 +77,7 @@ public final class NodeHistory implements AutoCloseable {
   private final LongSupplier clock;
   private final long startedMillis;
   private final Deque<Event> events = new ArrayDeque<>();
+  private final LeadershipHistory leaderships = new LeadershipHistory();
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(
           new ThreadFactoryBuilder().setNameFormat("history").setDaemon(true).build());
@@ -92,6 +95,18 @@ public final class NodeHistory implements AutoCloseable {
       List<String> problems) {
     Optional<PartitionStatus> partition(int id) {
       return partitions.stream().filter(partition -> partition.id() == id).findFirst();
+    }
+
+    /** Returns the term or epoch of each group that the node leads, by partition. */
+    Map<OptionalInt, Long> led() {
+      Map<OptionalInt, Long> epochs = new LinkedHashMap<>();
+      if (leads) {
+        epochs.put(OptionalInt.empty(), term);
+      }
+      partitions.stream()
+          .filter(partition -> partition.mode() == Mode.LEADER)
+          .forEach(partition -> epochs.put(OptionalInt.of(partition.id()), partition.epoch()));
+      return epochs;
     }
   }
 
@@ -143,6 +158,7 @@ public final class NodeHistory implements AutoCloseable {
       return; // Another thread has stored a sample meanwhile, which may be the newer one.
     }
     last = now;
+    leaderships.add(clock.getAsLong(), now.led());
     if (now.leads && (!before.leads || before.term != now.term)) {
       String elected = "%s was elected leader of the Raft group in term %d";
       add(
@@ -234,6 +250,10 @@ public final class NodeHistory implements AutoCloseable {
   /** Returns the remembered events after the one with this number. */
   synchronized List<Event> after(long number) {
     return events.stream().filter(event -> event.number() > number).toList();
+  }
+
+  synchronized List<LeadershipHistory.Leadership> leaderships() {
+    return leaderships.all();
   }
 
   @Override

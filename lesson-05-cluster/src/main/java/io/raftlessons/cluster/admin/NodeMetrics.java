@@ -273,7 +273,8 @@ public final class NodeMetrics implements AutoCloseable {
    * The answers to clients since the start.
    *
    * @param failures the answers with status 500 and above
-   * @param withinMs for several times in milliseconds, how many answers took at most that long
+   * @param withinMs for several times in milliseconds, how many of the other answers took at most
+   *     that long
    */
   record Requests(long answers, long failures, Map<Long, Long> withinMs) {}
 
@@ -285,6 +286,7 @@ public final class NodeMetrics implements AutoCloseable {
       answers += timer.count();
       if (String.valueOf(timer.getId().getTag("status")).startsWith("5")) {
         failures += timer.count();
+        continue;
       }
       for (CountAtBucket bucket : timer.takeSnapshot().histogramCounts()) {
         withinMs.merge(

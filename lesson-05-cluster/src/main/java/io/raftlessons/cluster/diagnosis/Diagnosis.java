@@ -290,7 +290,7 @@ public final class Diagnosis {
       // The leader may be among the nodes that listen, so no advice about a lost quorum is safe.
       if (views().stream().flatMap(view -> view.leader().stream()).noneMatch(this::listens)) {
         add(
-            "it is unknown whether the cluster has a leader, because this command cannot ask %s. Solve that first",
+            "it is unknown whether the cluster has a leader, because %s cannot be asked. Solve that first",
             String.join(", ", listening));
       }
     } else if (!voters.isEmpty() && up < quorum && !led) {

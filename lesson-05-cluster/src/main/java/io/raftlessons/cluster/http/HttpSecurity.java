@@ -36,7 +36,8 @@ public record HttpSecurity(Optional<ClusterTls> tls, Optional<String> token) {
    *
    * @param source the component that the error answers name in {@code source}
    * @param open requests that need no token: a path such as "/health", or a method and a path such
-   *     as "OPTIONS /events"; a request must contain exactly this path, without escaped characters
+   *     as "OPTIONS /events"; a request must contain exactly this path, without escaped characters.
+   *     After a method, a last segment "*" stands for any one segment
    */
   public Handler.Wrapper guard(String source, Set<String> open) {
     return token
@@ -71,7 +72,7 @@ public record HttpSecurity(Optional<ClusterTls> tls, Optional<String> token) {
     @Override
     public boolean handle(Request request, Response response, Callback callback) throws Exception {
       String path = request.getHttpURI().getPath();
-      if ((path != null && (open.contains(path) || open.contains(request.getMethod() + " " + path)))
+      if ((path != null && isOpen(request.getMethod(), path))
           || isRight(request.getHeaders().get(HttpHeader.AUTHORIZATION))) {
         return super.handle(new RequestWithoutToken(request), response, callback);
       }
@@ -97,6 +98,13 @@ public record HttpSecurity(Optional<ClusterTls> tls, Optional<String> token) {
       public HttpFields getHeaders() {
         return headers;
       }
+    }
+
+    private boolean isOpen(String method, String path) {
+      String parent = path.substring(0, path.lastIndexOf('/') + 1);
+      return open.contains(path)
+          || open.contains(method + " " + path)
+          || open.contains(method + " " + parent + "*");
     }
 
     private boolean isRight(@Nullable String authorization) {

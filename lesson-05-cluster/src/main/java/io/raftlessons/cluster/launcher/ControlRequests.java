@@ -3,11 +3,14 @@ package io.raftlessons.cluster.launcher;
 import io.raftlessons.cluster.admin.ClusterView;
 import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.Settings;
+import io.raftlessons.cluster.config.StopLimits;
 import io.raftlessons.cluster.diagnosis.ClusterViews;
 import io.raftlessons.cluster.node.NodeMain;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import tools.jackson.databind.json.JsonMapper;
@@ -64,7 +67,7 @@ final class ControlRequests {
   private ObjectNode drill(String action, int number, Consumer<String> waiting) {
     return switch (action) {
       case "kill", "start", "isolate", "heal" -> handle(action, number, waiting);
-      case "hand-over" -> message(console.announce(nodes.node(number).handOver()));
+      case "hand-over" -> message(console.announce(handOver(nodes.node(number))));
       case "load-start" -> {
         nodes.requireReady();
         yield message(console.announce(drills.startClients()));
@@ -72,6 +75,19 @@ final class ControlRequests {
       case "load-stop" -> message(console.announce(drills.stopClients()));
       default -> throw new CommandException("unknown drill '" + action + "'");
     };
+  }
+
+  private String handOver(LocalNode node) {
+    StopLimits limits = StopLimits.of(config);
+    Duration limit = limits.handOver().plus(limits.transfer());
+    return HandOverDrill.run(node.name(), this::connectedViews, node::handOver, limit);
+  }
+
+  /** Returns the views of the nodes that answer and are not cut off, by name. */
+  private Map<String, ClusterView> connectedViews() {
+    Map<String, ClusterView> views = new TreeMap<>(nodes.views());
+    nodes.all().stream().filter(LocalNode::isolated).map(LocalNode::name).forEach(views::remove);
+    return views;
   }
 
   private static ObjectNode message(String text) {

@@ -63,6 +63,7 @@ final class Drills implements AutoCloseable {
       list.addObject()
           .put("name", node.name())
           .put("running", node.running())
+          .put("stopping", node.stopping())
           .put("isolated", node.isolated())
           .put("end", node.end());
     }

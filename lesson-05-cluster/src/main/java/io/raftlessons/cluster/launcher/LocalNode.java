@@ -102,6 +102,11 @@ final class LocalNode {
     return endReason.isEmpty() ? "ended by itself, exit code " + current.exitValue() : endReason;
   }
 
+  /** Returns whether the process still runs although this launcher has asked it to end. */
+  boolean stopping() {
+    return running() && !endReason.isEmpty();
+  }
+
   /** Returns whether the last process has ended without being asked to. */
   boolean endedByItself() {
     return !end().isEmpty() && endReason.isEmpty();
@@ -380,10 +385,9 @@ final class LocalNode {
     return isolated && running();
   }
 
-  /** Makes other nodes lead what this node leads. Returns a message for the user. */
-  String handOver() {
+  /** Tells the node to let other nodes lead what it leads. */
+  void handOver() {
     writeTo(required(), NodeMain.HAND_OVER);
-    return name() + " hands over its leaderships";
   }
 
   /** Writes a line to the standard input of the node. */

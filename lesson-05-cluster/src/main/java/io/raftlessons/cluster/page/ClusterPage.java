@@ -13,6 +13,7 @@ import io.raftlessons.cluster.http.AdminHttp;
 import io.raftlessons.runtime.Reasons;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
@@ -50,6 +51,7 @@ public final class ClusterPage implements AdminRoutes, AutoCloseable {
 
   private static final String EVENTS = "/events";
   private static final String DRILLS = "/drills";
+  private static final String CALLS = "/invocations";
   private static final Logger LOG = LoggerFactory.getLogger(ClusterPage.class);
 
   /**
@@ -87,7 +89,12 @@ public final class ClusterPage implements AdminRoutes, AutoCloseable {
   /** The page contains no data, and browsers send preflight requests without a token. */
   @Override
   public Set<String> open() {
-    return Set.of("GET /", "OPTIONS " + EVENTS, "OPTIONS " + DRILLS);
+    return Set.of(
+        "GET /",
+        "OPTIONS " + EVENTS,
+        "OPTIONS " + DRILLS,
+        "OPTIONS " + CALLS,
+        "OPTIONS " + CALLS + "/*");
   }
 
   @Override
@@ -97,6 +104,11 @@ public final class ClusterPage implements AdminRoutes, AutoCloseable {
     config.routes.options(EVENTS, this::preflight);
     config.routes.post(DRILLS, this::drill);
     config.routes.options(DRILLS, this::preflight);
+    // A page also looks up calls at the node with which it has continued.
+    for (String path : List.of(CALLS, CALLS + "/{id}")) {
+      config.routes.options(path, this::preflight);
+      config.routes.before(path, this::allowPagesOfCluster);
+    }
   }
 
   private void page(Context request) {

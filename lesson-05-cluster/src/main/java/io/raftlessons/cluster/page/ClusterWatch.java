@@ -103,6 +103,8 @@ final class ClusterWatch {
     }
     json.set("services", servicesFound);
     drills.ifPresent(launcher -> json.set("drills", stateOf(launcher)));
+    WatchedProblems.of(view, members, json.path("drills").path("nodes"))
+        .ifPresent(problems -> json.set("problems", JsonMapper.shared().valueToTree(problems)));
     return json;
   }
 

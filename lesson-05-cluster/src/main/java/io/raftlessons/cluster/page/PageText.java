@@ -20,12 +20,15 @@ record PageText(String html, String policy) {
       List.of(
           "dom.js",
           "model.js",
+          "banner.js",
           "nodes.js",
           "logs.js",
           "history.js",
+          "events.js",
           "clients.js",
           "services.js",
           "stream.js",
+          "drills.js",
           "page.js");
 
   static PageText read() {

@@ -1,10 +1,15 @@
 package io.raftlessons.cluster.page;
 
+import io.raftlessons.cluster.admin.ClusterView;
+import io.raftlessons.cluster.admin.Health;
+import io.raftlessons.cluster.diagnosis.Diagnosis.Answer;
 import io.raftlessons.cluster.http.AdminHttp;
+import io.raftlessons.cluster.http.AdminJson;
+import io.raftlessons.cluster.http.RequestFailure;
 import java.net.URI;
-import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -27,8 +32,11 @@ final class WatchedMember {
   /** The newest answer; null if the member has never answered. */
   private @Nullable ObjectNode view;
 
-  /** Why the last request has failed; "" if it was answered. */
-  private String failure = "";
+  /** The newest answer as {@code cluster doctor} reads it; null if {@link #view} is null. */
+  private @Nullable Answer answer;
+
+  /** Why the last request has failed; null if it was answered, or if none has ended yet. */
+  private @Nullable RequestFailure failure;
 
   /** When the member's process started, by its own clock; 0 if it has never answered. */
   private long started;
@@ -37,7 +45,10 @@ final class WatchedMember {
   private long lastEvent;
 
   /** The request whose answer was not read yet; null if there is none. */
-  private @Nullable CompletableFuture<ObjectNode> request;
+  private @Nullable CompletableFuture<Reply> request;
+
+  /** An answer that has arrived at {@code atMillis}, by the clock of this node. */
+  private record Reply(ObjectNode json, Answer answer, long atMillis) {}
 
   WatchedMember(String name) {
     this.name = name;
@@ -52,9 +63,32 @@ final class WatchedMember {
   CompletableFuture<?> ask(AdminHttp http, URI admin) {
     if (request == null) {
       URI uri = admin.resolve("/cluster?details_after=" + lastEvent);
-      request = http.send("GET", uri, TIME_LIMIT, ObjectNode.class);
+      long sent = System.currentTimeMillis();
+      request =
+          http.sendForShortAnswer("GET", uri, TIME_LIMIT, ObjectNode.class)
+              .thenApply(json -> reply(json, sent));
     }
-    return request.handle((answer, problem) -> answer == null);
+    return request.handle((reply, problem) -> reply == null);
+  }
+
+  private static Reply reply(ObjectNode json, long sentMillis) {
+    long now = System.currentTimeMillis();
+    long took = now - sentMillis;
+    Health health = AdminJson.MAPPER.treeToValue(json, Health.class);
+    // Nodes up to version 0.19 do not send their time here.
+    long ahead = health.timeMs() == 0 ? 0 : health.timeMs() - (sentMillis + took / 2);
+    ClusterView cluster = AdminJson.MAPPER.treeToValue(json, ClusterView.class);
+    return new Reply(json, new Answer(cluster, health, ahead, took), now);
+  }
+
+  /** Returns the answer to the last request that {@link #write} has seen end, if there is one. */
+  Optional<Answer> answer() {
+    return failure == null ? Optional.ofNullable(answer) : Optional.empty();
+  }
+
+  /** Returns why the last request that {@link #write} has seen end has no answer. */
+  Optional<RequestFailure> failure() {
+    return Optional.ofNullable(failure);
   }
 
   /**
@@ -66,24 +100,32 @@ final class WatchedMember {
     if (request != null && request.isDone()) {
       try {
         answered(request.join(), news);
-        failure = "";
+        failure = null;
       } catch (CompletionException e) {
-        failure = reason(e);
+        failure = explain(e);
       }
       request = null;
     }
-    json.put("failure", failure);
+    json.put("failure", failure().map(RequestFailure::reason).orElse(""));
     json.set("view", view);
   }
 
   /** Returns why a request has no answer, for the user. */
-  static String reason(Throwable problem) {
-    return problem.getCause() instanceof HttpTimeoutException
-        ? "no answer within " + TIME_LIMIT.toSeconds() + " s"
-        : AdminHttp.reason(problem);
+  static RequestFailure explain(Throwable problem) {
+    RequestFailure failure = RequestFailure.of(problem);
+    String reason =
+        switch (failure.kind()) {
+          case SLOW, CONNECT_TIMEOUT -> "no answer within " + TIME_LIMIT.toSeconds() + " s";
+          // If a node dies during a request, the JDK's message describes its parser.
+          case NO_CONNECTION -> "no connection";
+          default -> failure.reason();
+        };
+    return new RequestFailure(failure.kind(), reason);
   }
 
-  private void answered(ObjectNode next, ArrayNode news) {
+  private void answered(Reply reply, ArrayNode news) {
+    ObjectNode next = reply.json();
+    answer = reply.answer();
     if (next.path("started_ms").asLong(0) != started) {
       started = next.path("started_ms").asLong(0);
       if (lastEvent > 0) {
@@ -97,6 +139,6 @@ final class WatchedMember {
           ((ObjectNode) event).put("node", name).put("id", name + "-" + started + "-" + lastEvent));
     }
     next.remove(UNUSED);
-    view = next.put("answered_ms", System.currentTimeMillis());
+    view = next.put("answered_ms", reply.atMillis());
   }
 }

@@ -61,6 +61,11 @@ const colour = epoch => `--c: var(--t${epoch % 8})`;
 
 const list = texts => new Intl.ListFormat('en').format(texts);
 
+const numberOf = name => name.replace('node-', '');
+
+/** Turns a message of a node into a sentence. The name of a node keeps its small letter. */
+const sentence = text => text.replace(/^(?!node-)./, first => first.toUpperCase()).replace(/\.?$/, '.');
+
 const whole = number => Math.round(number).toLocaleString('en');
 
 /** Returns a text such as "3 ms" or "1.2 s". */

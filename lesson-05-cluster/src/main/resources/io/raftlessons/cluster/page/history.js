@@ -1,4 +1,4 @@
-/* The chart of requests and leaders over time, and the list of events. */
+/* The chart of requests and leaders over time. */
 
 const view = {
   /** The length of the visible time in seconds. */
@@ -13,9 +13,6 @@ const LANE = 20;
 const AXIS = 16;
 const FAULTS = new Set(['silent', 'drill']);
 
-/** The events that the list shows. It is only built again if there are others, because it is long. */
-let shownEvents;
-
 function showHistory() {
   showTime();
   const state = model.state;
@@ -27,11 +24,10 @@ function showHistory() {
   const end = view.end || state.at_ms;
   const start = end - view.seconds * 1000;
   const x = at => left + ((width - left - 4) * (Math.min(end, Math.max(start, at)) - start)) / (end - start);
-  const visible = item => item.to >= start && item.from <= end;
   show($('chart'),
     h('svg', { viewBox: `0 0 ${width} ${height}`, height, role: 'img', 'aria-label': spokenChart(groups) },
       rates(x, start, end, left, width, rateHeight),
-      groups.map((group, i) => lane(group, rateHeight + 8 + i * LANE, x, visible, width, left)),
+      groups.map((group, i) => lane(group, rateHeight + 8 + i * LANE, x, start, end, left)),
       ticks(start, end, x, height),
       faults(x, start, end, rateHeight + 8 + groups.length * LANE),
       view.chosen && view.chosen >= start && view.chosen <= end
@@ -42,35 +38,55 @@ function showHistory() {
 function spokenChart(groups) {
   const leaders = groups.map(group => {
     const leader = leaderOf(model.state, group);
-    return groupName(group) + ': ' + (leader ? leader.node : 'no leader');
+    return groupName(group) + ': ' + (leader ? leader.node : 'unknown');
   });
-  return `${whole(requestsPerSecond())} requests per second. Leaders: ${leaders.join(', ')}`;
+  const rate = requestsPerSecond();
+  return `Requests per second: ${rate === null ? 'unknown' : whole(rate)}. Leaders: ${leaders.join(', ')}`;
 }
 
 function rates(x, start, end, left, width, height) {
   const samples = model.rates.filter(sample => sample.at >= start - 1000 && sample.at <= end + 1000);
   const top = Math.max(10, ...samples.map(sample => sample.rate)) * 1.1;
   const y = rate => height - (height - 12) * (rate / top);
-  const line = samples.map(sample => `${x(sample.at).toFixed(1)} ${y(sample.rate).toFixed(1)}`).join('L');
-  return [
+  const stretches = [];
+  samples.forEach((sample, i) => {
+    if (i === 0 || sample.at - samples[i - 1].at > MAX_GAP_MILLIS) stretches.push([]);
+    stretches.at(-1).push(sample);
+  });
+  const known = stretches.map(stretch => ({ from: stretch[0].at, to: stretch.at(-1).at }));
+  const line = stretch => stretch.map(sample => `${x(sample.at).toFixed(1)} ${y(sample.rate).toFixed(1)}`).join('L');
+  return h('g', { id: 'rates' },
+    gaps(known, start, end).map(gap => unknown(gap, x, 16, height - 16, 'unknown')),
     h('line', { class: 'grid', x1: left, x2: width, y1: height, y2: height }),
     h('text', { class: 'label', x: 0, y: 12 }, whole(top / 1.1) + (left > 50 ? ' req/s' : '')),
-    samples.length > 1
-      ? h('path', { class: 'rate', d: `M${x(samples[0].at)} ${height}L${line}L${x(samples[samples.length - 1].at)} ${height}Z` })
-      : null,
-  ];
+    stretches.map(stretch => h('path', { class: 'rate', d: `M${x(stretch[0].at)} ${height}L${line(stretch)}L${x(stretch.at(-1).at)} ${height}Z` })));
 }
 
-function lane(group, top, x, visible, width, left) {
-  const runs = model.leaderships.filter(run => run.group === group && visible(run));
+/** Returns the times between start and end that no known time covers. Leaves out those that lie between two samples. */
+function gaps(known, start, end) {
+  const begins = [start, ...known.map(time => time.to)];
+  const ends = [...known.map(time => time.from), end];
+  return begins.map((from, i) => ({ from, to: ends[i] })).filter(gap => gap.to - gap.from > 1000);
+}
+
+function unknown(gap, x, top, height, text) {
+  const length = x(gap.to) - x(gap.from);
   return h('g', {},
+    h('rect', { class: 'unknown', x: x(gap.from), y: top, width: length, height, rx: 2 }, h('title', {}, text)),
+    length > 7 * text.length + 10 ? h('text', { class: 'label', x: x(gap.from) + 5, y: top + 12 }, text) : null);
+}
+
+function lane(group, top, x, start, end, left) {
+  const runs = leadershipsOf(group).filter(run => run.to >= start && run.from <= end);
+  return h('g', { id: 'lane-' + group },
     h('text', { class: 'label', x: 0, y: top + 13 }, left > 50 ? groupName(group) : group === 'raft' ? 'Raft' : 'P' + group),
+    gaps(runs, start, end).map(gap => unknown(gap, x, top, LANE - 5, 'no leader known')),
     runs.map(run => {
       const from = x(run.from);
       const length = Math.max(2, x(run.to) - from);
       return h('g', {},
         h('rect', { class: 'run', style: colour(run.epoch), x: from, y: top, width: length, height: LANE - 5, rx: 2 },
-          h('title', {}, `${run.leader} led with epoch ${run.epoch}`)),
+          h('title', {}, `${run.leader} led in ${epochName(group, run.epoch)}`)),
         length > 50 ? h('text', { class: 'leader', x: from + 5, y: top + 12 }, run.leader) : null);
     }));
 }
@@ -103,48 +119,6 @@ function faults(x, start, end, bottom) {
         h('line', { class: 'fault', x1: at, x2: at, y1: 14, y2: bottom }),
         fits ? h('text', { class: 'fault-name', x: centre, y: 11, 'text-anchor': 'middle' }, text) : null);
     });
-}
-
-/** Returns the events in their order. Equal ones of several partitions become one. */
-function joinedEvents() {
-  const joined = [];
-  for (const event of model.events.values()) {
-    const text = event.text.replace(/partition \d+/, 'partition');
-    const last = event.partition === undefined ? undefined : equalEvent(joined, event.at_ms, text);
-    if (last) {
-      last.partitions.push(event.partition);
-    } else {
-      joined.push({ ...event, same: text, partitions: [event.partition] });
-    }
-  }
-  return joined.slice(-1000);
-}
-
-/** Returns an event with this text that happened less than a second earlier; undefined if there is none. */
-function equalEvent(events, at, text) {
-  for (let i = events.length - 1; i >= 0 && at - events[i].at_ms < 1000; i--) {
-    if (events[i].same === text) return events[i];
-  }
-  return undefined;
-}
-
-function eventText(event) {
-  return event.partitions.length > 1
-    ? event.text.replace(/partition \d+/, 'partitions ' + event.partitions.sort((a, b) => a - b).join(', '))
-    : event.text;
-}
-
-function showEvents() {
-  if (shownEvents === model.events) return;
-  shownEvents = model.events;
-  const list = $('timeline');
-  const atEnd = list.scrollTop + list.clientHeight >= list.scrollHeight - 20;
-  show(list, joinedEvents().map(event =>
-    h('li', {},
-      h('button', { type: 'button', style: event.epoch ? colour(event.epoch) : null, onclick: () => chooseTime(event.at_ms) },
-        h('span', { class: 'soft number' }, dateAndTime(event.at_ms)),
-        h('span', { class: event.kind === 'silent' || event.kind === 'problem' ? 'bad' : null }, eventText(event))))));
-  if (atEnd) list.scrollTop = list.scrollHeight;
 }
 
 /** Moves the chart to a time, unless it is visible already. */

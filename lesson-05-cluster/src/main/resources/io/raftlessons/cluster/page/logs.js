@@ -16,7 +16,7 @@ function logRow(state, group) {
   return h('tr', {},
     h('th', { scope: 'row' },
       h('b', {}, group === 'raft' ? 'Raft group' : 'Partition ' + group),
-      leader ? `: ${leader.node}, ${group === 'raft' ? 'term' : 'epoch'} ${leader.epoch}` : h('span', { class: 'bad' }, ': no leader'),
+      leader ? `: ${leader.node}, ${epochName(group, leader.epoch)}` : h('span', { class: 'bad' }, ': no leader known'),
       group === 'raft' ? null : chain(state, group, leader)),
     state.members.map(member => cell(member, group, leader, end)));
 }

@@ -3,17 +3,20 @@
 const KEPT_MILLIS = 30 * 60 * 1000;
 const MAX_EVENTS = 2000;
 
+/** Two samples that are further apart say nothing about the time between them. */
+const MAX_GAP_MILLIS = 3000;
+
 const model = {
-  /** The newest state that a node has sent. */
+  /** The newest state that a node has sent, or the one of `takeLoss`. */
   state: null,
   /** The newest events by id, the oldest one first: those of the nodes, and what this page has noticed itself. */
   events: new Map(),
-  /** The requests per second over time: { at, rate }. */
+  /** The successful requests per second over time: { at, rate }. */
   rates: [],
-  /** Who led which group: { group, leader, epoch, from, to }. The group "raft" is the Raft group. */
+  /** The times in which a node was seen to lead a group: { group, leader, epoch, from, to }. The group "raft" is the Raft group. */
   leaderships: [],
-  /** The names of the members that did not answer in the last state. */
-  silent: new Set(),
+  /** Whether a member has answered its last request, by name. A member is missing until its first request ends. */
+  answering: new Map(),
 };
 
 /**
@@ -34,7 +37,7 @@ function leaderOf(state, group) {
     const own = group === 'raft' ? member.view : (member.view.partitions || [])[group];
     const leads = own && (group === 'raft' ? own.role : own.mode) === 'leader';
     const epoch = own && (group === 'raft' ? own.term : own.epoch);
-    if (leads && (!found || epoch > found.epoch)) found = { node: member.name, epoch };
+    if (leads && (!found || epoch > found.epoch)) found = { node: member.name, epoch, at: member.view.answered_ms };
   }
   return found;
 }
@@ -47,19 +50,22 @@ function groupsOf(state) {
 
 const groupName = group => (group === 'raft' ? 'Raft group' : 'partition ' + group);
 
+/** Returns a text such as "term 3" for the Raft group, or "epoch 3" for a partition. */
+const epochName = (group, epoch) => (group === 'raft' ? 'term ' : 'epoch ') + epoch;
+
 function takeState(state) {
   keepKnown(state);
   model.state = state;
   const now = state.at_ms;
+  for (const member of state.members.filter(one => !isDown(one))) {
+    // A node's first answer lists its leaderships of the time before the page was opened.
+    for (const { partition = 'raft', epoch, from_ms, to_ms } of member.view.leaderships || []) {
+      addLeadership({ group: partition, leader: member.name, epoch, from: from_ms, to: to_ms });
+    }
+  }
   for (const group of groupsOf(state)) {
     const leader = leaderOf(state, group);
-    if (!leader) continue;
-    const last = model.leaderships.findLast(run => run.group === group);
-    if (last && last.leader === leader.node && last.epoch === leader.epoch) {
-      last.to = Math.max(last.to, now);
-    } else {
-      model.leaderships.push({ group, leader: leader.node, epoch: leader.epoch, from: now, to: now });
-    }
+    if (leader) addLeadership({ group, leader: leader.node, epoch: leader.epoch, from: leader.at, to: leader.at });
   }
   noteSilence(state, now);
   noteRequests(state, now);
@@ -67,27 +73,49 @@ function takeState(state) {
   model.leaderships = model.leaderships.filter(run => run.to > now - KEPT_MILLIS);
 }
 
-/** A node that has just begun to watch the others knows nothing of them yet. */
+/** Replaces the state by one in which nothing is known, because no node answers the page. */
+function takeLoss(at) {
+  const { cluster_name, members, drills, hasLauncher } = model.state;
+  const failed = members.map(member => ({ ...member, failure: 'no connection' }));
+  takeState({ cluster_name, at_ms: at, members: failed, isLost: true, hasLauncher: hasLauncher || Boolean(drills) });
+}
+
+/** A node that has just begun to watch the others knows nothing of them yet. Their old views prove no leadership. */
 function keepKnown(state) {
-  for (const member of state.members) {
-    const before = model.state && model.state.members.find(other => other.name === member.name);
-    if (before && !member.view) {
-      member.view = before.view;
-      member.failure = member.failure || before.failure;
-    }
+  for (const member of state.members.filter(one => !one.view)) {
+    member.isAwaited = !member.failure;
+    member.failure ||= 'no answer yet';
+    member.view = model.state?.members.find(other => other.name === member.name)?.view;
   }
 }
 
+/** Adds a time in which a node has led, and joins it with the adjacent times of the same term or epoch. */
+function addLeadership(added) {
+  const touches = run => run.group === added.group && run.epoch === added.epoch && run.leader === added.leader
+    && run.from <= added.to + MAX_GAP_MILLIS && added.from <= run.to + MAX_GAP_MILLIS;
+  const parts = [added, ...model.leaderships.filter(touches)];
+  const joined = { ...added, from: Math.min(...parts.map(run => run.from)), to: Math.max(...parts.map(run => run.to)) };
+  model.leaderships = [...model.leaderships.filter(run => !touches(run)), joined];
+}
+
+/** Returns the leaderships of a group in their order. A deposed leader may notice late, so its time ends with the next epoch. */
+function leadershipsOf(group) {
+  const runs = model.leaderships.filter(run => run.group === group);
+  return runs
+    .map(run => ({ ...run, to: Math.min(run.to, ...runs.filter(other => other.epoch > run.epoch).map(other => other.from)) }))
+    .filter(run => run.from <= run.to)
+    .sort((a, b) => a.from - b.from);
+}
+
 function noteSilence(state, now) {
-  for (const member of state.members) {
-    const down = isDown(member);
-    if (down && !model.silent.has(member.name)) {
-      model.silent.add(member.name);
-      const text = `${member.name} does not answer (${member.failure || 'no answer yet'})`;
-      addOwnEvent({ at_ms: now, kind: 'silent', node: member.name, text });
-    } else if (!down && model.silent.delete(member.name)) {
-      addOwnEvent({ at_ms: now, kind: 'answers', node: member.name, text: `${member.name} answers again` });
-    }
+  for (const { name, failure } of state.members.filter(member => !member.isAwaited)) {
+    const before = model.answering.get(name);
+    model.answering.set(name, !failure);
+    const note = (kind, text) => addOwnEvent({ at_ms: now, kind, node: name, text });
+    if (failure && before) note('silent', `${name} does not answer (${failure})`);
+    // The time of this fault is unknown, so the chart must not mark it.
+    else if (failure && before === undefined) note('problem', `${name} has not answered since this page began to ask it (${failure})`);
+    else if (!failure && before === false) note('answers', `${name} answers again`);
   }
 }
 
@@ -100,62 +128,50 @@ function addEvents(events) {
   model.events = new Map([...all].sort(([, a], [, b]) => a.at_ms - b.at_ms).slice(-MAX_EVENTS));
 }
 
-/** Adds events of the nodes. Leaderships of the time before the page was opened come from these. */
+/** Adds the events of the nodes that the page does not have yet. */
 function takeHistory(events) {
-  const fresh = events.filter(event => !model.events.has(event.id));
-  addEvents(fresh);
-  for (const event of fresh) {
-    const group = event.partition === undefined ? 'raft' : event.partition;
-    const known = model.leaderships.some(run => run.group === group && run.epoch === event.epoch);
-    if (event.kind === 'leader' && !known) {
-      model.leaderships.push({ group, leader: event.node, epoch: event.epoch, from: event.at_ms, to: event.at_ms });
-    }
-  }
-  joinLeaderships();
-}
-
-/** An earlier leadership lasted until the next one, because only changes are events. */
-function joinLeaderships() {
-  model.leaderships.sort((a, b) => a.epoch - b.epoch);
-  for (const run of model.leaderships) {
-    const next = model.leaderships.find(other => other.group === run.group && other.epoch > run.epoch);
-    if (run.to === run.from && next) run.to = next.from;
-  }
+  addEvents(events.filter(event => !model.events.has(event.id)));
 }
 
 function noteRequests(state, now) {
-  // The page may have changed to a node whose clock is behind.
-  if (counted.length && now < counted[counted.length - 1].at) counted.length = 0;
+  // The page may have changed to a node whose clock is behind, or may have received no state for a while.
+  const gap = counted.length ? now - counted.at(-1).at : 0;
+  if (gap < 0 || gap > MAX_GAP_MILLIS || state.isLost) counted.length = 0;
   const counts = new Map();
   const within = new Map();
-  for (const { name, view } of state.members) {
+  for (const { name, view } of state.members.filter(member => !isDown(member))) {
     if (!view || !view.requests) continue;
     const process = name + '-' + view.started_ms;
-    counts.set(process, { node: name, at: view.answered_ms, answers: view.requests.answers });
+    const { answers, failures = 0 } = view.requests;
+    counts.set(process, { node: name, at: view.answered_ms, succeeded: answers - failures, failed: failures });
     for (const [millis, count] of Object.entries(view.requests.within_ms)) {
       within.set(process + ' ' + millis, { millis: Number(millis), count });
     }
   }
   counted.push({ at: now, counts, within });
   while (counted.length > 2 && counted[1].at <= now - 1000) counted.shift();
-  if (now - counted[0].at >= 500) model.rates.push({ at: now, rate: requestsPerSecond() });
+  const rate = requestsPerSecond();
+  if (rate !== null && now - counted[0].at >= 500) model.rates.push({ at: now, rate });
 }
 
-/** Returns the answers per second of one node or of all, during the last second. */
-function requestsPerSecond(node) {
+/**
+ * Returns the requests per second of one node or of all, during the last second; null if the page lacks two answers to compare.
+ * The outcome "failed" selects the requests with a status of 500 or more.
+ */
+function requestsPerSecond(node, outcome = 'succeeded') {
   const first = counted[0];
   const last = counted[counted.length - 1];
-  let rate = 0;
+  let rate = null;
   for (const [process, now] of last.counts) {
     const before = first.counts.get(process);
     if (before && now.at > before.at && (!node || now.node === node)) {
-      rate += ((now.answers - before.answers) * 1000) / (now.at - before.at);
+      rate += ((now[outcome] - before[outcome]) * 1000) / (now.at - before.at);
     }
   }
   return rate;
 }
 
-/** Returns the time within which half of the requests of the last second were answered; null if there were none. */
+/** Returns the time within which half of the successful requests of the last second were answered; null if there were none. */
 function medianMillis() {
   const first = counted[0];
   const last = counted[counted.length - 1];

@@ -1,41 +1,9 @@
-/* The heading with a summary, and a card for each node. */
+/* A card for each node. */
 
 function showNodes() {
   const state = model.state;
-  const drills = state.drills || {};
-  const groups = groupsOf(state);
-  const leaders = new Map(groups.map(group => [group, leaderOf(state, group)]));
-  show($('nodes'), state.members.map(member => card(member, drills, leaders)));
-  const trouble = troubles(state, leaders);
-  $('name').textContent = state.cluster_name;
-  $('summary').textContent = trouble.length
-    ? trouble.join(' ')
-    : `${state.members.length === 1 ? 'The node answers' : `All ${state.members.length} nodes answer`}, and every partition has a leader.`;
-  document.querySelector('header').className = trouble.length ? 'bad' : '';
-}
-
-/** Says that the page is out of date. The next state replaces this summary. */
-function showLost() {
-  $('summary').textContent = 'No node answers. This is the last known state.';
-  document.querySelector('header').className = 'bad';
-  speak();
-}
-
-function troubles(state, leaders) {
-  const found = [];
-  const down = state.members.filter(isDown).map(member => member.name);
-  if (down.length) found.push(list(down) + (down.length > 1 ? ' do' : ' does') + ' not answer.');
-  const without = [...leaders].filter(([, leader]) => !leader).map(([group]) => group);
-  if (without[0] === 'raft') found.push('The Raft group has no leader.');
-  const partitions = without.filter(group => group !== 'raft');
-  if (partitions.length) {
-    found.push(partitions.length > 1
-      ? `Partitions ${list(partitions.map(String))} have no leader.`
-      : `Partition ${partitions[0]} has no leader.`);
-  }
-  const problems = state.members.flatMap(member => (isDown(member) ? [] : member.view.problems || []));
-  if (problems.length) found.push(problems.length === 1 ? 'There is a problem.' : `There are ${problems.length} problems.`);
-  return found;
+  const leaders = new Map(groupsOf(state).map(group => [group, leaderOf(state, group)]));
+  show($('nodes'), state.members.map(member => card(member, state.drills || {}, leaders)));
 }
 
 function card(member, drills, leaders) {
@@ -43,23 +11,38 @@ function card(member, drills, leaders) {
   const down = isDown(member);
   const cut = !down && launched.isolated;
   const led = [...leaders].filter(([, leader]) => leader && leader.node === member.name);
-  const status = down ? (launched.running === false ? 'stopped' : 'no answer') : cut ? 'cut off' : 'running';
-  const problems = down ? [] : member.view.problems || [];
+  const rate = requestsPerSecond(member.name);
+  const status = down ? statusWithoutAnswer(member, launched) : cut ? 'cut off' : 'running';
+  // The buttons precede all text whose height can change, so that they stay under the pointer.
   return h('article', { id: member.name, class: 'node' + (down ? ' down' : cut ? ' cut' : ''), 'aria-label': member.name },
     h('h2', {}, member.name, h('small', {}, status + (member.suffrage === 'voter' ? '' : ', no vote'))),
-    h('div', { class: 'chips' },
-      led.length ? h('span', { class: 'soft' }, 'leads') : h('span', { class: 'soft' }, down ? launched.end || member.failure : 'leads nothing'),
-      led.map(([group, leader]) =>
-        h('span', { class: 'chip', style: colour(leader.epoch), title: groupName(group) + ', epoch ' + leader.epoch },
-          group === 'raft' ? 'Raft group' : String(group)))),
-    h('p', { class: 'soft' }, down || !member.view.requests ? 'at ' + member.ingress : whole(requestsPerSecond(member.name)) + ' requests/s at ' + member.ingress),
-    problems.map(problem => h('p', { class: 'problem' }, problem)),
-    drills.allowed && actions(member.name, launched, cut));
+    drills.allowed && actions(member.name, launched, cut),
+    h('div', { class: 'chips' }, led.length ? leaderships(led) : h('span', { class: 'soft' }, down ? launched.end || member.failure : 'leads nothing')),
+    h('p', { class: 'soft' }, rate === null ? null : whole(rate) + ' requests/s ', 'at ' + member.ingress));
+}
+
+function statusWithoutAnswer(member, launched) {
+  if (launched.running === false) return 'stopped';
+  if (launched.stopping) return 'stopping';
+  // A process opens its admin port at the end of its start.
+  if (launched.running && member.failure === 'no connection') return 'starting';
+  return member.isAwaited ? 'unknown' : 'no answer';
+}
+
+/** Returns a text such as "leads Raft group and partitions 0 3", in which each group has the colour of its epoch. */
+function leaderships(led) {
+  const word = text => h('span', { class: 'soft' }, text + ' ');
+  const chip = ([group, { epoch }]) => [
+    h('span', { class: 'chip', style: colour(epoch), title: `${groupName(group)}, ${epochName(group, epoch)}` }, group === 'raft' ? 'Raft group' : String(group)), ' '];
+  const raft = led.filter(([group]) => group === 'raft');
+  const partitions = led.filter(([group]) => group !== 'raft');
+  const noun = (raft.length ? 'and partition' : 'partition') + (partitions.length > 1 ? 's' : '');
+  return [word('leads'), raft.map(chip), partitions.length ? word(noun) : null, partitions.map(chip)];
 }
 
 function actions(name, launched, cut) {
   const button = (action, text, title) =>
-    h('button', { type: 'button', title, 'aria-label': `${text} ${name}`, onclick: () => drill(action, name) }, text);
+    h('button', { type: 'button', title, 'aria-label': `${text} ${name}`, 'aria-disabled': isPending(action, name) && 'true', onclick: click => drill(click, action, name) }, text);
   return h('div', { class: 'actions' }, launched.running
     ? [
         button('kill', 'Kill', 'Kill the process with SIGKILL, as in a crash'),

@@ -14,7 +14,7 @@ function showMessage(text, bad) {
 
 function showAll() {
   document.querySelector('main').hidden = false;
-  $('source').textContent = 'live from ' + model.state.node;
+  showBanner();
   showNodes();
   showClients();
   showHistory();
@@ -39,10 +39,20 @@ function chooseTheme(dark) {
   document.documentElement.dataset.theme = dark ? 'dark' : 'light';
 }
 
+/** Keeps the user's choice for a reload. The page also works if the browser blocks its storage. */
+const chosenTheme = {
+  KEY: 'raft-in-five-lessons:dashboard-theme',
+  read() { try { return localStorage.getItem(this.KEY); } catch { return null; } },
+  write(theme) { try { localStorage.setItem(this.KEY, theme); } catch { /* a reload then uses the theme of the system */ } },
+};
+
 const darkWished = matchMedia('(prefers-color-scheme: dark)');
-chooseTheme(darkWished.matches);
-darkWished.onchange = () => chooseTheme(darkWished.matches);
-$('theme').onclick = () => chooseTheme(document.documentElement.dataset.theme !== 'dark');
+darkWished.onchange = () => chooseTheme(chosenTheme.read() ? chosenTheme.read() === 'dark' : darkWished.matches);
+darkWished.onchange();
+$('theme').onclick = () => {
+  chooseTheme(document.documentElement.dataset.theme !== 'dark');
+  chosenTheme.write(document.documentElement.dataset.theme);
+};
 document.addEventListener('keydown', key => {
   if (!$('single-keys').checked) return;
   if (document.activeElement.matches('input:not([type=checkbox]), select') || key.ctrlKey || key.metaKey || key.altKey) return;
@@ -50,4 +60,5 @@ document.addEventListener('keydown', key => {
   if (key.key === 'l' && model.state) $('live').click();
 });
 startHistory();
+startEvents();
 follow();

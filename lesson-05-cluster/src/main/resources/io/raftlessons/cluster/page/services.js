@@ -22,10 +22,11 @@ function showSnapshots() {
 const percent = (part, all) => Math.round((100 * part) / Math.max(1, all)) + ' %';
 
 function showServices() {
-  const found = model.state.services || { services: [], running: 0, invocations: [] };
+  const found = model.state.services;
   show(document.querySelector('#services > div'),
-    h('p', {}, 'Built in: Counter, KeyValue, Greeter. ', found.services.length ? 'Registered:' : 'No other service is registered.'),
-    found.services.length ? serviceTable(found) : null);
+    h('p', {}, 'Built in: Counter, KeyValue, Greeter. ', !found ? 'It is unknown whether other services are registered.'
+      : found.services.length ? 'Registered:' : 'No other service is registered.'),
+    found?.services.length ? serviceTable(found) : null);
 }
 
 function serviceTable(found) {
@@ -49,16 +50,12 @@ const tableOf = (titles, rows) => h('table', {},
   h('thead', {}, h('tr', {}, titles.map(text => h('th', { scope: 'col' }, text)))),
   h('tbody', {}, rows.map(row => h('tr', {}, row.map(cell => h('td', {}, cell || ''))))));
 
-/** Shows what the node that has sent this page knows about calls. */
+/** Shows what the node that sends the state knows about calls. */
 async function ask(path, toElements) {
-  try {
-    const answer = await fetch(HOME + '/invocations' + path, { headers: headers(), cache: 'no-store' });
-    const found = await answer.json();
-    if (answer.ok) show($('found'), toElements(found));
-    else showMessage(found.message, true);
-  } catch (failure) {
-    showMessage(`No answer from ${HOME}: ${failure.message}`, true);
-  }
+  const url = source.urls[source.at];
+  const answer = await fetch(url + '/invocations' + path, { headers: headers(), cache: 'no-store' })
+    .then(jsonOf, () => ({ ok: false, body: { message: `No answer from ${url}. Try again when a node answers.` } }));
+  show($('found'), answer.ok ? toElements(answer.body) : h('p', { class: 'bad', role: 'alert' }, answer.body.message));
 }
 
 const time = text => (text ? dateAndTime(Date.parse(text)) : null);

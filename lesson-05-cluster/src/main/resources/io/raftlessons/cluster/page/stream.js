@@ -12,9 +12,21 @@ const source = {
   at: 0,
   /** The admin token; it is only in memory. */
   token: '',
+  /** How far the clock of the last state was ahead of this browser's, in milliseconds. */
+  ahead: 0,
 };
 
 const headers = () => (source.token ? { authorization: 'Bearer ' + source.token } : {});
+
+/** Returns the JSON of an answer. A proxy may answer with other text, and the result then has only a `message` about that. */
+async function jsonOf(answer) {
+  try {
+    return { ok: answer.ok, body: await answer.json() };
+  } catch {
+    const message = `The answer of ${new URL(answer.url).origin} has the status ${answer.status}, and is incomplete or not from a node.`;
+    return { ok: false, body: { message } };
+  }
+}
 
 async function follow() {
   /** How many nodes have failed in a row without sending a state. */
@@ -27,13 +39,16 @@ async function follow() {
       if (failure.name !== 'AbortError' && !(failure instanceof TypeError)) showMessage(failure.message, true);
     }
     failures = model.state === before ? failures + 1 : 0;
-    if (model.state && failures >= source.urls.length) showLost();
     const members = model.state ? model.state.members.map(member => member.admin) : [];
     const used = source.urls[source.at];
     source.urls = [...new Set([...source.urls, ...members])];
+    if (model.state && failures >= source.urls.length) {
+      takeLoss(Date.now() + source.ahead);
+      showAll();
+    }
     source.at = (source.urls.indexOf(used) + 1) % source.urls.length;
     if (source.at === 0 || !model.state) await new Promise(done => setTimeout(done, PAUSE_MILLIS));
-    $('source').textContent = 'connecting to ' + source.urls[source.at] + ' ...';
+    if (!model.state?.isLost) $('source').textContent = 'connecting to ' + source.urls[source.at] + ' ...';
   }
 }
 
@@ -48,7 +63,7 @@ async function read(url) {
       await askForToken();
       return;
     }
-    if (!answer.ok) throw new Error((await answer.json()).message);
+    if (!answer.ok) throw new Error((await jsonOf(answer)).body.message);
     const text = answer.body.pipeThrough(new TextDecoderStream()).getReader();
     let rest = '';
     for (let piece = await text.read(); !piece.done; piece = await text.read()) {
@@ -71,6 +86,7 @@ function take(event) {
     takeHistory(JSON.parse(data));
   } else {
     takeState(JSON.parse(data));
+    source.ahead = model.state.at_ms - Date.now();
     showAll();
   }
 }
@@ -88,32 +104,4 @@ function askForToken() {
       done();
     };
   });
-}
-
-/** What the user has done with each button. */
-const DRILLS = {
-  kill: 'killed',
-  start: 'started',
-  isolate: 'cut off',
-  heal: 'reconnected',
-  'hand-over': 'took the lead from',
-};
-
-/** Asks the launcher to cause a fault. The request does not go through the node that it concerns. */
-async function drill(action, name) {
-  const members = model.state.members.filter(member => !isDown(member));
-  const other = members.find(member => member.name !== name && member.name !== model.state.node);
-  const url = name === model.state.node && other ? other.admin : source.urls[source.at];
-  const node = name ? '&node=' + name.replace('node-', '') : '';
-  const at = model.state.at_ms;
-  try {
-    const answer = await fetch(`${url}/drills?action=${action}${node}`, { method: 'POST', headers: headers() });
-    showMessage((await answer.json()).message, !answer.ok);
-    if (answer.ok && name) {
-      const text = `${DRILLS[action]} ${name}`;
-      addOwnEvent({ at_ms: at, kind: 'drill', node: name, short: text, text: 'You ' + text });
-    }
-  } catch (failure) {
-    showMessage(`No answer from ${url}: ${failure.message}`, true);
-  }
 }

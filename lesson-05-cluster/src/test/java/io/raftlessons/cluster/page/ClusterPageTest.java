@@ -85,6 +85,7 @@ class ClusterPageTest {
   void onlyThePageItselfNeedsNoToken() throws Exception {
     assertThat(status(request("/"))).isEqualTo(200);
     assertThat(status(request("/events"))).isEqualTo(401);
+    assertThat(status(request("/invocations/inv_1"))).isEqualTo(401);
     assertThat(status(request("/drills?action=kill&node=2").POST(BodyPublishers.noBody())))
         .isEqualTo(401);
     assertThat(nodes.drills).isEmpty();
@@ -113,6 +114,9 @@ class ClusterPageTest {
       HttpResponse<InputStream> events = events(withToken("/events").header("origin", origin));
       events.body().close();
       assertThat(events.headers().map()).doesNotContainKey("access-control-allow-origin");
+      HttpRequest calls = withToken("/invocations").header("origin", origin).build();
+      assertThat(http.send(calls, BodyHandlers.discarding()).headers().map())
+          .doesNotContainKey("access-control-allow-origin");
       HttpRequest.Builder kill =
           withToken("/drills?action=kill&node=2")
               .header("origin", origin)

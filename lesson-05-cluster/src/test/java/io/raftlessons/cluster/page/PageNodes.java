@@ -22,6 +22,7 @@ import io.raftlessons.cluster.partition.PartitionStatus.SegmentStatus;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -49,13 +50,16 @@ public final class PageNodes implements AutoCloseable, Drills {
   /** The drills that were asked for, such as "kill 2". */
   public final List<String> drills = new CopyOnWriteArrayList<>();
 
-  /** The node that leads the Raft group and both partitions. */
+  /** The node that leads the Raft group and both partitions; 0 if none does. */
   public volatile int leader = 1;
 
   public volatile long epoch = 1;
 
   /** The numbers of nodes that are no longer members. */
   public final Set<Integer> removed = new CopyOnWriteArraySet<>();
+
+  /** The numbers of nodes that know no leader. */
+  public final Set<Integer> cutOff = new CopyOnWriteArraySet<>();
 
   private final Map<Integer, Running> servers = new TreeMap<>();
   private final AdminHttp http;
@@ -154,6 +158,16 @@ public final class PageNodes implements AutoCloseable, Drills {
     return action + " " + node + " done";
   }
 
+  /** Counts an answer of a node's ingress. */
+  public void answerClient(int node, int status) {
+    servers
+        .get(node)
+        .metrics()
+        .registry()
+        .timer("raft.ingress.requests", "status", String.valueOf(status))
+        .record(Duration.ofMillis(1));
+  }
+
   /** Stops the admin server of a node. */
   public void stop(int node) {
     Running stopped = servers.get(node);
@@ -193,7 +207,7 @@ public final class PageNodes implements AutoCloseable, Drills {
           Optional.empty(),
           node == leader ? "leader" : "follower",
           epoch,
-          Optional.of("node-" + leader),
+          Optional.of("node-" + leader).filter(name -> leader != 0 && !cutOff.contains(node)),
           new Configuration(1, members),
           new Configuration(1, members),
           new Log(1_200, 1_200, node == 3 ? 1_000 : 1_200, 1_000),
