@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,6 +27,14 @@ public interface LogStoreContract {
    */
   default LogStore between(LogStore store, Random random) throws IOException {
     return store;
+  }
+
+  /**
+   * Returns whether the store keeps its unsynced writes when it is closed. A store may roll them
+   * back, so by default the tests sync before they call {@link #between}.
+   */
+  default boolean syncsWhenClosed() {
+    return false;
   }
 
   @Test
@@ -78,6 +87,61 @@ public interface LogStoreContract {
       assertThat(store.read(1, Long.MAX_VALUE)).hasSize(4);
       assertThatThrownBy(() -> store.read(5, 100)).isInstanceOf(IOException.class);
       assertThatThrownBy(() -> store.read(0, 100)).isInstanceOf(IOException.class);
+    }
+  }
+
+  @Test
+  default void laterCallsDoNotChangeAListThatReadHasReturned() throws IOException {
+    try (LogStore store = create()) {
+      store.write(1, entries(1, 5, 1));
+      store.sync();
+      List<Entry> first = store.read(1, Long.MAX_VALUE);
+      List<Entry> second = store.read(4, Long.MAX_VALUE);
+      store.write(3, entries(3, 9, 2));
+      store.deletePrefix(2);
+      store.sync();
+      assertThat(first).as("the list of the first read").isEqualTo(entries(1, 5, 1));
+      assertThat(second).as("the list of the second read").isEqualTo(entries(4, 5, 1));
+    }
+  }
+
+  /** A recovery sets a term of 15 digits. */
+  @Test
+  default void indexTermAndTimeHave64Bits() throws IOException {
+    long large = (1L << 61) + 1;
+    assertKeeps(store -> entry(large, large + 1, 10).toBuilder().setTime(large + 2).build());
+  }
+
+  /** A store with a lower limit must return that limit from {@link LogStore#maxEntryBytes}. */
+  @Test
+  default void storeKeepsTheLargestEntryThatAServerWrites() throws IOException {
+    assertKeeps(
+        store -> {
+          int limit = Math.min(store.maxEntryBytes(), ReplicationConfig.defaults().maxEntryBytes());
+          int overhead = entry(1, 1, limit).getSerializedSize() - limit;
+          return entry(1, 1, limit - overhead);
+        });
+  }
+
+  private void assertKeeps(Function<LogStore, Entry> entryFor) throws IOException {
+    LogStore store = create();
+    try {
+      Entry entry = entryFor.apply(store);
+      store.write(entry.getIndex(), List.of(entry));
+      store.sync();
+      Random random = new Random(1);
+      for (int chance = 0; chance < 4; chance++) { // a store reopens only at some of the calls
+        store = between(store, random);
+      }
+      assertThat(store.firstIndex()).isEqualTo(entry.getIndex());
+      assertThat(store.lastIndex()).isEqualTo(entry.getIndex());
+      Entry read = LogReads.entry(store, entry.getIndex());
+      // A failure would print a megabyte of data if the whole entries were compared at once.
+      assertThat(read.toBuilder().clearData().build())
+          .isEqualTo(entry.toBuilder().clearData().build());
+      assertThat(read.getData()).isEqualTo(entry.getData());
+    } finally {
+      store.close();
     }
   }
 
@@ -204,6 +268,9 @@ public interface LogStoreContract {
           assertThat(kept).isBetween(first, index + 1);
           model.subList(0, (int) (kept - first)).clear();
         } else if (choice == 18) {
+          if (!syncsWhenClosed()) {
+            store.sync();
+          }
           store = between(store, random);
         } else if (!model.isEmpty()) {
           int at = random.nextInt(model.size());

@@ -49,6 +49,11 @@ class MapDbLogStoreTest implements WholeEntryContract {
   }
 
   @Override
+  public boolean syncsWhenClosed() {
+    return true;
+  }
+
+  @Override
   public LogStore between(LogStore store, Random random) throws IOException {
     store.close();
     return create();

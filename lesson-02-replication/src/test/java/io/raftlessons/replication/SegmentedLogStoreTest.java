@@ -17,6 +17,11 @@ class SegmentedLogStoreTest implements WholeEntryContract {
   }
 
   @Override
+  public boolean syncsWhenClosed() {
+    return true;
+  }
+
+  @Override
   public LogStore between(LogStore store, Random random) throws IOException {
     if (random.nextBoolean()) {
       storage.loop.runAll();

@@ -48,7 +48,7 @@ final class TestEntries {
     }
     long next = store.firstIndex();
     while (next <= store.lastIndex()) {
-      List<Entry> piece = store.read(next, 300);
+      List<Entry> piece = LogReads.read(store, next, 300);
       entries.addAll(piece);
       next += piece.size();
     }

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import io.raftlessons.wire.SnapshotMeta;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -30,6 +31,63 @@ public interface KeepingStoreContract extends SnapshotStoreContract {
     assertThat(read(store, "3-8-5")).isEmpty();
   }
 
+  /** A server writes a snapshot through one buffer. */
+  @Test
+  default void sinkDoesNotKeepTheArrayOfItsCaller() throws IOException {
+    SnapshotStore store = create(() -> 5);
+    byte[] content = content(3 * 8192, 1);
+    byte[] buffer = new byte[8192];
+    try (SnapshotSink sink = store.create(meta(7))) {
+      for (int from = 0; from < content.length; from += buffer.length) {
+        System.arraycopy(content, from, buffer, 0, buffer.length);
+        sink.write(buffer);
+      }
+      Arrays.fill(buffer, (byte) 0);
+      sink.publish();
+    }
+    assertHasContent(store, "3-7-5", content);
+  }
+
+  @Test
+  default void storeKeepsALargeWrite() throws IOException {
+    SnapshotStore store = create(() -> 5);
+    byte[] content = content((2 << 20) + 1, 1);
+    publish(store, meta(7), content);
+    assertHasContent(store, "3-7-5", content);
+  }
+
+  private static void assertHasContent(SnapshotStore store, String id, byte[] content)
+      throws IOException {
+    int firstDifference = Arrays.mismatch(read(store, id), content);
+    assertThat(firstDifference).as("the position of the first wrong byte").isEqualTo(-1);
+  }
+
+  /** A recovery sets a term of 15 digits. */
+  @Test
+  default void indexAndTermHave64Bits() throws IOException {
+    SnapshotStore store = create(() -> 5);
+    long large = (1L << 61) + 1;
+    SnapshotMeta older = publish(store, meta(7), content(1, 1));
+    SnapshotMeta newer =
+        publish(store, meta(large).toBuilder().setTerm(large).build(), new byte[1]);
+    assertThat(newer.getIndex()).isEqualTo(large);
+    assertThat(newer.getTerm()).isEqualTo(large);
+    assertThat(store.list()).containsExactly(newer, older);
+    try (SnapshotSource source = store.open(newer.getId())) {
+      assertThat(source.meta()).isEqualTo(newer);
+    }
+  }
+
+  @Test
+  default void laterCallsDoNotChangeAListThatTheStoreHasReturned() throws IOException {
+    SnapshotStore store = create(() -> 5);
+    SnapshotMeta first = publish(store, meta(7), content(1, 1));
+    List<SnapshotMeta> before = store.list();
+    publish(store, meta(8), content(1, 2));
+    assertThat(store.list()).hasSize(2);
+    assertThat(before).containsExactly(first);
+  }
+
   @Test
   default void everyStreamStartsAtBeginningAndCanSkip() throws IOException {
     SnapshotStore store = create(() -> 5);
@@ -40,7 +98,7 @@ public interface KeepingStoreContract extends SnapshotStoreContract {
       assertThat(first.skip(200)).isEqualTo(200);
       assertThat(first.available()).isEqualTo(100);
       assertThat(first.read()).isEqualTo(content[200] & 0xff);
-      assertThat(first.readNBytes(9)).isEqualTo(java.util.Arrays.copyOfRange(content, 201, 210));
+      assertThat(first.readNBytes(9)).isEqualTo(Arrays.copyOfRange(content, 201, 210));
       assertThat(first.skip(1000)).isEqualTo(90);
       assertThat(first.read(new byte[0])).isLessThanOrEqualTo(0);
       assertThat(first.read()).isNegative();
