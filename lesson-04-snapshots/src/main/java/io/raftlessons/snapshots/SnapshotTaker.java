@@ -332,10 +332,10 @@ final class SnapshotTaker {
     if (replica.isShutDown()) {
       return; // The method stop answers the callers.
     }
-    finish(future -> future.completeExceptionally(cause));
     if (!(cause instanceof NothingAppliedException)) {
-      failures.failed(cause);
+      failures.failed(cause); // first, so that the caller finds its failure in the statistics
     }
+    finish(future -> future.completeExceptionally(cause));
   }
 
   /**
