@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.raftlessons.core.Role;
 import io.raftlessons.replication.Applied;
 import io.raftlessons.replication.StateMachine;
 import io.raftlessons.runtime.CapturedLog;
@@ -252,5 +253,62 @@ class SimulatedGroupTest {
     return CompletableFuture.runAsync(
         () -> wait.accept(newGroup().raft("a").submit(ADD_ONE, TIMEOUT)),
         task -> new Thread(task).start());
+  }
+
+  /** A service with a periodic job. */
+  private static void addOneEverySecond(Raft raft, SimulatedTimer timer) {
+    if (raft.state() == Role.LEADER) {
+      var unused = raft.submit(ADD_ONE, TIMEOUT);
+    }
+    timer.schedule(Duration.ofSeconds(1), () -> addOneEverySecond(raft, timer));
+  }
+
+  @Test
+  void periodicJobRunsAgainAfterAllServersHaveRestarted() {
+    var group =
+        new SimulatedGroup<>(
+            1, IDS, id -> new Sum(), (raft, machine, timer) -> addOneEverySecond(raft, timer));
+    IDS.forEach(group::crash);
+    IDS.forEach(group::start);
+
+    group.run(Duration.ofSeconds(10));
+
+    assertThat(group.machine("a").total).isBetween(8L, 10L);
+  }
+
+  @Test
+  void timerDiesWithItsServerAndKeepsALongDelay() {
+    List<SimulatedTimer> timers = new ArrayList<>();
+    var group =
+        new SimulatedGroup<>(
+            1, List.of("a"), id -> new Sum(), (raft, machine, timer) -> timers.add(timer));
+    List<Long> minutes = new ArrayList<>();
+    Runnable task = () -> minutes.add(group.elapsed().toMinutes());
+    timers.get(0).schedule(Duration.ofSeconds(1), task);
+    group.crash("a");
+    group.start("a");
+    timers.get(0).schedule(Duration.ofSeconds(1), task);
+    timers.get(1).schedule(Duration.ofMinutes(150).plusSeconds(30), task);
+
+    group.run(Duration.ofMinutes(152));
+
+    assertThat(minutes).containsExactly(150L);
+  }
+
+  @Test
+  void exceptionOfTimerTaskFailsTheRunWithItsSeed() {
+    var failure = new IllegalStateException("the job has failed");
+    Runnable task =
+        () -> {
+          throw failure;
+        };
+    var group =
+        new SimulatedGroup<>(
+            7, IDS, id -> new Sum(), (raft, machine, timer) -> timer.schedule(TIMEOUT, task));
+
+    assertThatThrownBy(() -> group.run(TIMEOUT.multipliedBy(2)))
+        .isInstanceOf(AssertionError.class)
+        .hasMessageContaining("seed 7")
+        .hasCause(failure);
   }
 }
