@@ -42,6 +42,9 @@ public enum OwnClass {
   /** The message of the exception that the constructor of a starter throws. */
   public static final String UNWRITTEN = "\"not written yet\"";
 
+  /** The package of the student's ticket shop, which has no steps and earns no points either. */
+  public static final String PROJECT_PACKAGE = "io.raftlessons.emptypage.shop";
+
   private final Chapter chapter;
   private final String interfaceName;
   private final List<String> stepTitles;
@@ -62,9 +65,13 @@ public enum OwnClass {
     return Stream.of(values()).filter(own -> own.chapter == chapter).findFirst();
   }
 
-  /** Returns whether a file declares the package of one of these classes. Graders ignore it. */
+  /**
+   * Returns whether a file declares the package of one of these classes, or of the project. Graders
+   * ignore such a file.
+   */
   public static boolean isUngraded(SourceFile file) {
-    return Stream.of(values()).anyMatch(own -> own.packageName().equals(file.packageName()));
+    return file.packageName().equals(PROJECT_PACKAGE)
+        || Stream.of(values()).anyMatch(own -> own.packageName().equals(file.packageName()));
   }
 
   public String command() {
@@ -137,13 +144,18 @@ public enum OwnClass {
 
   /** Returns the student's file, which must exist, and the helpers that it uses. */
   public List<Path> files() throws IOException {
+    return withHelpers(file(), lesson());
+  }
+
+  /** Returns any existing file of the student, and the helpers that it uses in its lesson. */
+  public static List<Path> withHelpers(Path file, Lesson lesson) throws IOException {
     List<SourceFile> all = new ArrayList<>();
-    for (Path each : StudentSources.javaFiles(StudentImplementation.root(lesson()))) {
+    for (Path each : StudentSources.javaFiles(StudentImplementation.root(lesson))) {
       if (SourceFile.nameOf(each.toString()).isPresent()) {
         all.add(new SourceFile(each.toString(), TextFile.readString(each)));
       }
     }
-    SourceFile main = new SourceFile(file().toString(), TextFile.readString(file()));
+    SourceFile main = new SourceFile(file.toString(), TextFile.readString(file));
     HelperSearch search = new HelperSearch(List.of(main), all, any -> false, new FileChoice());
     try {
       return search.files(Set.of()).stream().map(used -> Path.of(used.path())).toList();

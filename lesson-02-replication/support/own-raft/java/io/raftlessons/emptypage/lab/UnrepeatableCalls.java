@@ -6,6 +6,8 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -29,29 +31,48 @@ final class UnrepeatableCalls extends ClassVisitor {
   /** The first call for each advice, such as "MyRaft.java:7 uses new Random". */
   private final Map<String, String> calls = new LinkedHashMap<>();
 
-  private final RaftLesson lesson;
+  /** Returns the advice for the name of a file and a call in it; empty for a harmless call. */
+  private final BiFunction<String, String, Optional<String>> adviceFor;
+
   private String file = "";
   private boolean startsThread;
 
-  private UnrepeatableCalls(RaftLesson lesson) {
+  private UnrepeatableCalls(BiFunction<String, String, Optional<String>> adviceFor) {
     super(Opcodes.ASM9);
-    this.lesson = lesson;
+    this.adviceFor = adviceFor;
   }
 
   /** Returns a line for each kind of call, with the place and with what to use instead. */
   static List<String> in(RaftLesson lesson, Collection<byte[]> classFiles) {
-    return read(lesson, classFiles).calls.entrySet().stream()
+    return in(rulesOf(lesson), classFiles);
+  }
+
+  /**
+   * Works like {@link #in(RaftLesson, Collection)}, with other rules.
+   *
+   * @param adviceFor gets the name of a file, and a call such as {@code java.util.Random.<init>()}
+   */
+  static List<String> in(
+      BiFunction<String, String, Optional<String>> adviceFor, Collection<byte[]> classFiles) {
+    return read(adviceFor, classFiles).calls.entrySet().stream()
         .map(call -> call.getValue() + ". " + call.getKey())
         .toList();
   }
 
   /** Returns whether any of the classes has a call that starts a thread. */
   static boolean startThread(RaftLesson lesson, Collection<byte[]> classFiles) {
-    return read(lesson, classFiles).startsThread;
+    return read(rulesOf(lesson), classFiles).startsThread;
   }
 
-  private static UnrepeatableCalls read(RaftLesson lesson, Collection<byte[]> classFiles) {
-    UnrepeatableCalls found = new UnrepeatableCalls(lesson);
+  private static BiFunction<String, String, Optional<String>> rulesOf(RaftLesson lesson) {
+    return (file, used) ->
+        SolutionRules.insteadOf(
+            file.equals("MyStore.java") ? file : lesson.mainClass() + ".java", used);
+  }
+
+  private static UnrepeatableCalls read(
+      BiFunction<String, String, Optional<String>> adviceFor, Collection<byte[]> classFiles) {
+    UnrepeatableCalls found = new UnrepeatableCalls(adviceFor);
     classFiles.forEach(bytes -> new ClassReader(bytes).accept(found, 0));
     return found;
   }
@@ -104,8 +125,8 @@ final class UnrepeatableCalls extends ClassVisitor {
       String call = name.equals("<init>") ? "new " + type : type + "." + name;
       startsThread |= owner.startsWith("java/") && THREAD_START.matcher(call).matches();
       String used = owner.replace('/', '.') + "." + name + parameters;
-      String owningFile = file.equals("MyStore.java") ? file : lesson.mainClass() + ".java";
-      SolutionRules.insteadOf(owningFile, used)
+      adviceFor
+          .apply(file, used)
           .ifPresent(advice -> calls.putIfAbsent(advice, file + ":" + line + " uses " + call));
     }
   }

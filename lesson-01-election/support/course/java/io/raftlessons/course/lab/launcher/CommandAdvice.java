@@ -1,5 +1,6 @@
 package io.raftlessons.course.lab.launcher;
 
+import static io.raftlessons.course.lab.launcher.CommandWords.PROJECT;
 import static io.raftlessons.course.lab.launcher.CommandWords.RAFT;
 
 import java.io.IOException;
@@ -35,7 +36,9 @@ record CommandAdvice(LabCommand typed) {
     } else if (List.of("start", "solution").contains(first)
         && CommandWords.SUBJECTS.contains(second)) {
       throw new LaunchException(first + " takes the number of an exercise. " + about(second));
-    } else if (CommandWords.SUBJECTS.contains(first) && !second.isEmpty()) {
+    } else if (CommandWords.SUBJECTS.contains(first)
+        && !first.equals(PROJECT)
+        && !second.isEmpty()) {
       throw new LaunchException(first + " takes no arguments. " + about(first));
     }
   }
@@ -56,8 +59,11 @@ record CommandAdvice(LabCommand typed) {
   }
 
   private static String about(String subject) {
-    return "./lab %s checks your class, and the third ./lab hint of a step shows our lines"
-        .formatted(subject);
+    String help =
+        subject.equals(PROJECT)
+            ? "lesson 5's project.md has the task"
+            : "the third ./lab hint of a step shows our lines";
+    return "./lab %s checks your class, and %s".formatted(subject, help);
   }
 
   private boolean isUnknown(String word) throws IOException {
@@ -130,6 +136,7 @@ record CommandAdvice(LabCommand typed) {
           case "store" -> "./lab raft 6 checks your store";
           case "ingress" -> "./lab raft 7 checks your ingress";
           case "archive" -> "./lab raft 8 checks your archive";
+          case "shop" -> "./lab project checks your shop";
           case "deep" -> "./lab raft --deep searches with new seeds";
           case "solve", "answer" -> about(RAFT);
           case "reset", "undo", "starter" ->

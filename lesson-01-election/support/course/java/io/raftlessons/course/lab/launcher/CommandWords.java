@@ -14,8 +14,12 @@ import java.util.stream.Stream;
 public final class CommandWords {
   static final String RAFT = "raft";
 
+  /** The word for the ticket shop, which the student writes after the last chapter. */
+  static final String PROJECT = "project";
+
   /** The words that name a class of the student. */
-  static final List<String> SUBJECTS = List.of(RAFT, "network", "storage", "snapshot-file");
+  static final List<String> SUBJECTS =
+      List.of(RAFT, "network", "storage", "snapshot-file", PROJECT);
 
   /** The verbs that only the student's own Raft has, and that therefore need no subject. */
   static final List<String> RAFT_VERBS =

@@ -29,11 +29,11 @@ record LabCommand(Path lesson, List<String> options, List<String> words) {
   private static final int CHECKER_LESSON = 2;
 
   /**
-   * The lessons of the commands that test the student's classes for the network and the disk. The
-   * network shares the build of the checker, so that a student of lesson 1 waits for one build.
+   * The lessons of the commands that test the student's classes other than the Raft. The network
+   * shares the build of the checker, so that a student of lesson 1 waits for one build.
    */
   static final Map<String, Integer> OWN_CLASS_LESSONS =
-      Map.of("network", CHECKER_LESSON, "storage", 2, "snapshot-file", 4);
+      Map.of("network", CHECKER_LESSON, "storage", 2, "snapshot-file", 4, CommandWords.PROJECT, 5);
 
   /** Lists the scenarios whose names differ from those of their scripts. */
   private static final String SCENARIOS =

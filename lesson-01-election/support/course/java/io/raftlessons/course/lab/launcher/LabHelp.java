@@ -26,6 +26,8 @@ final class LabHelp {
         ./lab network          checks your MyNetwork of chapter 3
         ./lab storage          checks your MyStorage of chapter 7
         ./lab snapshot-file    checks your MySnapshotFile of chapter 10
+        ./lab project          checks your MyShop of the project after chapter 16
+        ./lab project 7        repeats one of its checks, and shows what your code prints
 
       If you are stuck:
 

@@ -1,0 +1,131 @@
+package io.raftlessons.emptypage.lab;
+
+import io.raftlessons.course.CommandFailedException;
+import io.raftlessons.course.Lesson;
+import io.raftlessons.course.StudentImplementation;
+import io.raftlessons.course.UsageException;
+import io.raftlessons.course.exercise.Hints;
+import io.raftlessons.course.exercise.OwnClass;
+import io.raftlessons.course.lab.LessonCommand;
+import io.raftlessons.course.play.PlayServer;
+import io.raftlessons.course.testrun.TestTimeLimit;
+import io.raftlessons.project.Failure;
+import io.raftlessons.project.ShopChecker;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Runs {@code ./lab project}, which checks the student's ticket shop. */
+public final class ProjectCommand implements LessonCommand {
+  private static final String PAGE = "lesson-05-cluster/project.md";
+
+  @Override
+  public String name() {
+    return "project";
+  }
+
+  @Override
+  public boolean run(List<String> args, PrintStream out) throws IOException, InterruptedException {
+    if (!String.join(" ", args).matches("([1-9]\\d{0,8})?")) {
+      throw new UsageException(
+          "project takes at most the number of a check, from 1, as in ./lab project 7");
+    }
+    ShopClasses classes = compile();
+    classes.warnings().forEach(warning -> out.println("Warning: " + warning));
+    ShopChecker checker = new ShopChecker(classes::load);
+    return args.isEmpty()
+        ? checkAll(checker, out)
+        : repeat(checker, Integer.parseInt(args.get(0)), out);
+  }
+
+  private static ShopClasses compile() throws IOException {
+    Lesson lesson = Lesson.current();
+    Path file =
+        StudentImplementation.root(lesson).resolve(ShopClasses.MY_SHOP.replace('.', '/') + ".java");
+    if (!Files.isRegularFile(file)) {
+      throw new UsageException(
+          "there is no " + RaftFiles.shown(file) + ". Move your file there, or type ./lab restore");
+    }
+    return new ShopClasses(OwnClass.compile(OwnClass.withHelpers(file, lesson), text -> text));
+  }
+
+  private static boolean checkAll(ShopChecker checker, PrintStream out)
+      throws InterruptedException {
+    out.println("Running your shop through " + ShopChecker.CHECKS + " checks ...");
+    for (int number = 1; number <= ShopChecker.CHECKS; number++) {
+      int current = number;
+      Optional<Failure> failure = withHiddenPrints(() -> checker.check(current));
+      if (failure.isPresent()) {
+        out.println("\nCheck " + number + " fails:\n");
+        failure.get().story().forEach(out::println);
+        printFinding(failure.get(), out);
+        out.println(
+            "To repeat this check, with all that your code prints: ./lab project " + number);
+        return false;
+      }
+    }
+    out.println(
+        "Your shop passes all checks. For further random stories, name a higher number: ./lab project "
+            + (ShopChecker.CHECKS + 1));
+    return true;
+  }
+
+  private static boolean repeat(ShopChecker checker, int number, PrintStream out)
+      throws InterruptedException {
+    Optional<ShopChecker.Replay> replay =
+        withHiddenPrints(() -> checker.replay(number, !TestTimeLimit.isDebugged()));
+    Optional<Failure> failure =
+        unlessBlocked(
+            () -> replay.isPresent() ? replay.get().play(out::println) : checker.check(number));
+    if (failure.isEmpty()) {
+      out.println("\nCheck " + number + " passes. ./lab project runs all checks.");
+      return true;
+    }
+    if (replay.isEmpty()) {
+      failure.get().story().forEach(out::println);
+    }
+    printFinding(failure.get(), out);
+    return false;
+  }
+
+  private static void printFinding(Failure failure, PrintStream out) {
+    out.println("\n" + failure.finding());
+    out.println("This breaks requirement " + failure.requirement().inWords() + " (" + PAGE + ")");
+  }
+
+  private static <T> T withHiddenPrints(Supplier<T> task) throws InterruptedException {
+    HiddenPrints prints = new HiddenPrints(() -> {});
+    prints.hide(null);
+    try {
+      return unlessBlocked(task);
+    } finally {
+      prints.restore();
+    }
+  }
+
+  private static <T> T unlessBlocked(Supplier<T> task) throws InterruptedException {
+    return BlockingLimit.run(
+        task,
+        place -> {
+          throw new CommandFailedException(
+              "your code blocks"
+                  + place
+                  + ". All servers share one thread, so do not sleep, wait or read input");
+        },
+        () -> {});
+  }
+
+  @Override
+  public String hint(List<String> args, Hints hints) {
+    return "The project has no hints. " + PAGE + " says what your shop must do.\n";
+  }
+
+  @Override
+  public Optional<PlayServer> play(String name, int port) {
+    return Optional.empty();
+  }
+}

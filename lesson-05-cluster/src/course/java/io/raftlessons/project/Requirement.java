@@ -1,0 +1,24 @@
+package io.raftlessons.project;
+
+/** What a shop must do, in the order and the words of {@code project.md}. */
+public enum Requirement {
+  ONE_SHOP("The servers answer like a single shop."),
+  ONE_OWNER("No seat goes to two customers."),
+  NOTHING_LOST("No paid ticket is lost, and no answer is stale."),
+  ONCE("A call takes effect once, and its retries get the same answer."),
+  EXPIRY("An unpaid reservation ends in time."),
+  ANSWERS("A server that reaches a majority answers."),
+  EQUAL_REPLICAS("The same log gives every server the same state."),
+  SMALL_SNAPSHOT("The snapshot does not grow with the number of finished calls.");
+
+  private final String text;
+
+  Requirement(String text) {
+    this.text = text;
+  }
+
+  /** Returns the number and the text, as the page has them. */
+  public String inWords() {
+    return (ordinal() + 1) + ". " + text;
+  }
+}

@@ -1,0 +1,169 @@
+package io.raftlessons.emptypage.lab;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftlessons.course.CommandFailedException;
+import io.raftlessons.course.TextFile;
+import io.raftlessons.course.UsageException;
+import io.raftlessons.course.exercise.OwnClass;
+import io.raftlessons.course.lab.LessonCommand;
+import io.raftlessons.project.Requirement;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs {@code ./lab project} on right and wrong designs of the ticket shop. */
+@Tag("slow")
+class ProjectCommandTest {
+  private static final String FILE = "io/raftlessons/emptypage/shop/MyShop.java";
+
+  @TempDir Path root;
+
+  private record Report(boolean passed, String text) {
+    List<String> events() {
+      return text.lines().filter(line -> line.matches(" *[\\d.]+ s  .*")).toList();
+    }
+  }
+
+  @BeforeEach
+  void useOwnSourceRoot() {
+    System.setProperty("raft.exercises", root.toString());
+  }
+
+  @AfterEach
+  void useClone() {
+    System.clearProperty("raft.exercises");
+  }
+
+  @Tag("release")
+  @ParameterizedTest
+  @ValueSource(strings = {"PlainShop", "LoggedShop", "OptimisticShop"})
+  void rightDesignPassesAllChecks(String design) throws Exception {
+    Report report = check(source(design));
+
+    assertThat(report.text()).contains("passes all checks").doesNotContain("Warning");
+    assertThat(report.passed()).isTrue();
+  }
+
+  @Tag("release")
+  @ParameterizedTest
+  @MethodSource("wrongDesigns")
+  void wrongDesignGetsShortStoryAndItsRequirement(Variant variant) throws Exception {
+    Requirement broken =
+        Requirement.valueOf(variant.comment().replaceFirst("Breaks (\\w+)\\..*", "$1"));
+
+    Report report = check(variant.edit(source("PlainShop")));
+    assertThat(report.text())
+        .contains("This breaks requirement " + broken.inWords())
+        .doesNotContain("Likely cause", "earlier events");
+    assertThat(report.passed()).isFalse();
+  }
+
+  @Test
+  void commandOfFailureRepeatsItsStory() throws Exception {
+    String source = source("PlainShop").replace("number <= latest", "number == latest");
+
+    Report first = check(source);
+    Report repeated =
+        check(source, first.text().strip().replaceFirst("(?s).*\\./lab project ", ""));
+
+    assertThat(repeated.events())
+        .isEqualTo(first.events())
+        .anyMatch(line -> line.contains("delayed attempt"));
+    assertThat(repeated.text()).contains("had been carried out twice");
+    assertThat(repeated.passed()).isFalse();
+  }
+
+  @Test
+  void starterFailsAtItsFirstUnwrittenMethod() throws Exception {
+    try (FileSystem starters =
+        FileSystems.newFileSystem(Path.of("src/test/resources/released/starters.zip"))) {
+      assertThat(check(Files.readString(starters.getPath(FILE))).text())
+          .contains("Check 1 fails", "in machine (MyShop.java:13): not written yet");
+    }
+  }
+
+  @Test
+  void clockAndThreadsOfTheJdkGetWarnings() throws Exception {
+    String unused = "void unused() { plan().thenRunAsync(System::nanoTime); } private void tick()";
+
+    assertThat(check(source("PlainShop").replace("private void tick()", unused), "2").text())
+        .contains("uses System.nanoTime", "uses CompletableFuture.thenRunAsync", "Check 2 passes");
+  }
+
+  @Test
+  void shopThatBlocksIsToldWhere() throws Exception {
+    String waits = "new CompletableFuture<Void>().join(); this.raft = raft;";
+    String source = source("PlainShop").replace("this.raft = raft;", waits);
+
+    assertThatThrownBy(() -> check(source))
+        .isInstanceOf(CommandFailedException.class)
+        .hasMessageContaining("blocks in start (MyShop.java:1)");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"0", "retry", "99999999999"})
+  void argumentThatNamesNoCheckIsRefused(String argument) {
+    assertThatThrownBy(() -> check("", argument))
+        .isInstanceOf(UsageException.class)
+        .hasMessageContaining("./lab project 7");
+  }
+
+  @Test
+  void pageStatesEachRequirementInAtMost900Words() throws IOException {
+    String page = TextFile.readString(Path.of("project.md")).replace("**", "");
+
+    assertThat(page).contains(Stream.of(Requirement.values()).map(Requirement::inWords).toList());
+    assertThat(page.split("\\s+", -1)).hasSizeLessThanOrEqualTo(900);
+  }
+
+  static List<Variant> wrongDesigns() throws IOException {
+    String text = TextFile.readString(Variant.directory(5).resolve("shop.txt"));
+    Map<String, Variant> earlier = new HashMap<>();
+    List<Variant> variants = new ArrayList<>();
+    for (String block : Stream.of(text.split("(?m)^== ", -1)).skip(1).toList()) {
+      Variant variant = Variant.parse(RaftLesson.FIGURE_2, block, earlier);
+      earlier.put(variant.name(), variant);
+      variants.add(variant);
+    }
+    return variants;
+  }
+
+  /** Returns one of our designs as a student's file, in one line. */
+  private static String source(String design) throws IOException {
+    Path file = Path.of("src/test/java/io/raftlessons/project/designs", design + ".java");
+    return Variant.oneLine(TextFile.readString(file))
+        .replace("io.raftlessons.project.designs", OwnClass.PROJECT_PACKAGE)
+        .replace(design, "MyShop");
+  }
+
+  private Report check(String source, String... args) throws Exception {
+    Files.createDirectories(root.resolve(FILE).getParent());
+    Files.writeString(root.resolve(FILE), source);
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    boolean passed =
+        LessonCommand.named("project")
+            .orElseThrow()
+            .run(List.of(args), new PrintStream(out, true, UTF_8));
+    return new Report(passed, out.toString(UTF_8));
+  }
+}
