@@ -39,6 +39,9 @@ public final class MachineCursor {
   /** Why the machine's state contradicts the group's log; null if no contradiction is known. */
   private volatile @Nullable String divergence;
 
+  /** Whether this server has passed a command or a snapshot to the machine. */
+  private volatile boolean machineUsed;
+
   /** Creates the cursor of a machine that is not durable. */
   MachineCursor(StateMachine machine) {
     this(machine, 0, Checkpoint.NONE);
@@ -202,6 +205,9 @@ public final class MachineCursor {
 
   /** Applies the commands among the entries that end with {@code last}. */
   List<byte[]> apply(List<Command> commands, Entry last) {
+    if (!machineUsed && !commands.isEmpty()) {
+      machineUsed = true;
+    }
     if (machine instanceof DurableStateMachine durable && isNew(last)) {
       // Also without commands: a checkpoint behind the next snapshot would cost a restore.
       return durable.apply(commands, new Checkpoint(last.getIndex(), last.getTerm(), directoryId));
@@ -211,11 +217,17 @@ public final class MachineCursor {
 
   /** Restores the snapshot that ends with this entry, unless the machine includes the entry. */
   public void restore(long index, long term, MachineRestore state) throws IOException {
+    machineUsed = true;
     if (machine instanceof DurableStateMachine durable) {
       new RestoreTarget(durable, new Checkpoint(index, term, directoryId)).restoreFrom(state);
     } else {
       state.into(machine);
     }
+  }
+
+  /** Returns whether this server has passed a command or a snapshot to the machine. */
+  public boolean hasUsedMachine() {
+    return machineUsed;
   }
 
   StateMachine machine() {

@@ -115,6 +115,8 @@ final class Bootstrap {
             .setCurrentTerm(currentTerm)
             .setRecoveredTerm(currentTerm)
             .setRecoveredIndex(last + 1)
+            .setRecoveredMembers(RepeatedRecovery.checksum(first))
+            .setRecoveredLife(state.getLife())
             .clearVotedFor()
             .clearRefused()
             .clearJoined()

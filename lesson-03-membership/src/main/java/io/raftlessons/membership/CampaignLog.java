@@ -4,6 +4,7 @@ import io.raftlessons.core.Effect;
 import io.raftlessons.core.Effects;
 import io.raftlessons.core.RaftCore;
 import io.raftlessons.core.StepObserver;
+import io.raftlessons.election.Election;
 import io.raftlessons.runtime.EventLoop;
 import io.raftlessons.runtime.Host;
 import io.raftlessons.runtime.Internal;
@@ -40,7 +41,15 @@ public final class CampaignLog implements StepObserver {
   /** The time between two warnings with the same reasons. */
   private static final long SAME_REASONS_NANOS = Duration.ofMinutes(10).toNanos();
 
+  private static final String FOUNDING_ADVICE =
+      "A group is founded only when all listed voters run and none has data. Start the missing"
+          + " voters, and check the network. If one is lost and the group has never acknowledged a"
+          + " write, start it with a new directory at its address. If the group has run before, keep"
+          + " all directories: the list was edited, or this server lacks its data"
+          + " (docs/embed/members.md#founders-that-wait)";
+
   private final ConfigurationHistory history;
+  private final Election election;
   private final GuardedTransport transport;
   private final EventLoop raft;
 
@@ -71,6 +80,7 @@ public final class CampaignLog implements StepObserver {
   /** Creates the log of a server. Call this before the server starts. */
   public CampaignLog(ServerParts parts, Host host) {
     history = parts.history();
+    election = parts.election();
     transport = new GuardedTransport(host.transport());
     raft = host.loop("raft");
     if (parts.membership() instanceof AbstractMembership membership) {
@@ -152,16 +162,23 @@ public final class CampaignLog implements StepObserver {
         core.self(),
         Duration.ofNanos(now - firstCampaignAt).toMillis() / 1000,
         core.currentTerm(),
-        voters / 2 + 1,
+        isFounding() ? voters : voters / 2 + 1,
         voters,
         reasons,
         advice(core.self()));
+  }
+
+  private boolean isFounding() {
+    return election instanceof FoundingElection founding && founding.needsAllVoters();
   }
 
   private String advice(String self) {
     if (ignored.containsValue(DiskRefusals.OTHER_GROUP)) {
       return "The servers come from different bootstraps, backups or recoveries. "
           + RefusalAdvice.TWO_SIDES;
+    }
+    if (isFounding()) {
+      return FOUNDING_ADVICE;
     }
     return "Start the missing voters with their data, and check the network. If the other servers"
         + " have a leader, check that "

@@ -211,6 +211,8 @@ class BootstrapTest {
                 .setCurrentTerm(currentTerm)
                 .setRecoveredTerm(currentTerm)
                 .setRecoveredIndex(3)
+                .setRecoveredMembers(0xF480D86A) // Stores keep this number, so it must not change.
+                .setRecoveredLife(3)
                 .setStorage(9)
                 .setLife(3)
                 .build());

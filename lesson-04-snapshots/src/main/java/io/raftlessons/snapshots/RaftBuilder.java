@@ -1,6 +1,8 @@
 package io.raftlessons.snapshots;
 
 import io.raftlessons.membership.Configurations;
+import io.raftlessons.membership.FoundingElection;
+import io.raftlessons.membership.RepeatedRecovery;
 import io.raftlessons.replication.DurableStateMachine;
 import io.raftlessons.replication.StateMachine;
 import io.raftlessons.runtime.Address;
@@ -13,6 +15,7 @@ import io.raftlessons.runtime.TcpOptions;
 import io.raftlessons.runtime.TcpTransport;
 import io.raftlessons.runtime.Transport;
 import io.raftlessons.wire.Configuration;
+import io.raftlessons.wire.HardState;
 import io.raftlessons.wire.Server;
 import io.raftlessons.wire.SnapshotMeta;
 import java.io.IOException;
@@ -70,13 +73,31 @@ public final class RaftBuilder {
 
   private boolean direct;
 
+  /** The start id that {@link #repeatRecovery} has named; null without that call. */
+  private @Nullable Long repeatAfterStart;
+
   /** Returns the host that the server uses in place of the real one. Only tests replace it. */
   private UnaryOperator<Host> hostWrapper = UnaryOperator.identity();
 
   RaftBuilder(Raft.Setup setup) {
-    this.setup = setup;
+    this.setup = withFoundingRule(setup);
     id = setup.config().localId();
     transports = () -> new InmemTransport(id);
+  }
+
+  /** Returns the setup of a server that founds a group only if all founders are empty. */
+  static Raft.Setup withFoundingRule(Raft.Setup setup) {
+    return new Raft.Setup(
+        setup.config(),
+        setup.bounds(),
+        setup.snapshotConfig(),
+        FoundingElection.around(setup.election()),
+        setup.replication(),
+        setup.reads(),
+        setup.readOptions(),
+        setup.membership(),
+        setup.snapshots(),
+        setup.observer());
   }
 
   /**
@@ -128,9 +149,9 @@ public final class RaftBuilder {
    * this method for a group of one, or for the first start of one server to which you add others
    * with {@link Raft#addVoter}.
    *
-   * <p><b>If the group grows, omit this call at each later start.</b> Otherwise this server can
-   * found a second group when it loses its disk, and both groups acknowledge writes. {@link
-   * #bootstrap(Configuration)} with three voters tolerates one lost disk.
+   * <p>Once the group has another member, {@link #open} refuses this call, because this server
+   * would found a second group after the loss of its disk. The same holds for a configuration in
+   * which only this server votes.
    */
   public RaftBuilder bootstrap() {
     first = this::alone;
@@ -145,11 +166,12 @@ public final class RaftBuilder {
    * Creates a group with these members, unless the directory already has state. Do this on one
    * voter or on all, with the same configuration. Never do it on a server that joins a group later.
    *
-   * <p>The call may stay in the start-up code, because a minority of the listed voters founds
-   * nothing on empty disks. <b>A majority with empty disks can found a second group, and so can
-   * servers with an edited list.</b> So never edit the list, and remove this call on all servers
-   * when you change the members or recover the group. {@link #open} warns if the configuration
-   * lists a server that the stored group lacks.
+   * <p>The first election begins only when all listed voters run and none has data. A warning names
+   * the missing ones. Later elections need a majority. So the call may stay in the start-up code:
+   * servers with an edited list or with new disks wait, as long as one listed voter has its data.
+   * Remove the call when you change the members or recover the group, because no listed voter may
+   * be left then. {@link #open} warns if the configuration lists a server that the stored group
+   * lacks.
    */
   public RaftBuilder bootstrap(Configuration configuration) {
     first = address -> configuration;
@@ -176,15 +198,18 @@ public final class RaftBuilder {
   }
 
   /**
-   * Opens the stores and starts the server. If that fails, nothing stays open.
+   * Opens the stores and starts the server. If that fails, nothing stays open, and the call may be
+   * repeated with the same machine.
    *
    * @param directory created if it is missing. The log is in its subdirectory {@code log}; term,
    *     vote and snapshots are in {@code state}
    * @param machine a new state machine that has applied nothing, or a {@link DurableStateMachine}
    * @throws IOException if the directory or the port is in use, if the directory belongs to another
-   *     server or cluster, if the data cannot be read, or if {@link #openFromBackup} has not
-   *     finished in this directory. The message says what to do
-   * @throws IllegalArgumentException if the first configuration is invalid, if the settings
+   *     server or cluster, if the data cannot be read, if {@link #openFromBackup} has not finished
+   *     in this directory, or if the group has outgrown {@link #bootstrap()}. The message says what
+   *     to do
+   * @throws IllegalArgumentException if another server uses the machine in memory or has applied a
+   *     command or a snapshot to it, if the first configuration is invalid, if the settings
    *     contradict those of the transport, or if the server listens on {@code 0.0.0.0} without an
    *     advertised address
    */
@@ -202,8 +227,8 @@ public final class RaftBuilder {
     if (!others.isEmpty()) {
       LOG.warn(
           "the bootstrap of {} lists {}, but its directory has a group with the members {}, which a"
-              + " bootstrap does not change. Keep this directory. Start a new server without a"
-              + " bootstrap, or it may found a second, empty group, and call addVoter on the leader."
+              + " bootstrap does not change. Keep this directory. Start a new server with a new"
+              + " directory and without a bootstrap, and call addVoter on the leader."
               + " Once the members change, start all servers without a bootstrap",
           id,
           others,
@@ -213,9 +238,37 @@ public final class RaftBuilder {
 
   private void bootstrapIfNew(ServerDirectory stores, String ownAddress) throws IOException {
     BackupImport.requireNoneUnfinished(stores);
-    if (first != null && !stores.hasState()) {
-      Raft.bootstrapCluster(
-          stores.stable(), stores.log(), stores.snapshots(), first.apply(ownAddress));
+    if (first == null) {
+      return;
+    }
+    Configuration founders = first.apply(ownAddress);
+    if (!stores.hasState()) {
+      Raft.bootstrapCluster(stores.stable(), stores.log(), stores.snapshots(), founders);
+    } else if (isOnlyVoter(founders)) {
+      requireNoOtherMember(
+          new Stores(stores.log(), stores.stable(), stores.snapshots()).latestConfiguration());
+    }
+  }
+
+  private boolean isOnlyVoter(Configuration configuration) {
+    return configuration.getServersList().stream()
+        .filter(server -> server.getSuffrage() == Server.Suffrage.VOTER)
+        .map(Server::getId)
+        .toList()
+        .equals(List.of(id));
+  }
+
+  private void requireNoOtherMember(Configuration stored) throws IOException {
+    if (!idsOf(stored).stream().allMatch(id::equals)) {
+      throw new IOException(
+          "the bootstrap makes "
+              + id
+              + " the only voter, but its group has the members "
+              + idsOf(stored)
+              + ". After the loss of its disk, "
+              + id
+              + " would found a second group. Keep the data, and remove the call of bootstrap from"
+              + " the start-up code");
     }
   }
 
@@ -227,10 +280,9 @@ public final class RaftBuilder {
    *
    * <p>This server is the only voter, unless {@link #bootstrap(Configuration)} names other members.
    * These members start without a bootstrap too, or call this method with the same backup and
-   * configuration. With a bootstrap and {@link #open}, they can form a group without the backup.
-   * This server refuses that group, and both sides log a warning. The log continues after the index
-   * of the backup. Give the new group another fingerprint ({@code RaftConfig.cluster}), so that it
-   * ignores the servers of the old group.
+   * configuration. Members with a bootstrap and {@link #open} wait for this server. The log
+   * continues after the index of the backup. Give the new group another fingerprint ({@code
+   * RaftConfig.cluster}), so that it ignores the servers of the old group.
    *
    * <p>If this method fails or the process crashes, call it again. {@link #open} refuses a
    * directory with an unfinished import.
@@ -268,13 +320,15 @@ public final class RaftBuilder {
    * most complete log becomes the leader. Add new servers afterwards.
    *
    * <p><b>Writes that only the lost servers had are lost, and writes that were never acknowledged
-   * may take effect.</b> So let an operator decide on a recovery, and never call this method at
-   * each start. If it fails or the process crashes, call it again before any server starts. This
-   * method starts no server and uses no transport.
+   * may take effect.</b> So let an operator decide on a recovery. If this method fails or the
+   * process crashes, call it again before any server starts. Once the server has run, a recovery
+   * with the same members needs {@link #repeatRecovery}. This method starts no server and uses no
+   * transport.
    *
    * @param directory the directory that this server passes to {@link #open}
    * @throws IOException if the directory is missing, has no data of a group, belongs to another
-   *     server or cluster, is in use, or cannot be read. The message says what to do
+   *     server or cluster, is in use, cannot be read, or has run since the same recovery. The
+   *     message says what to do
    * @throws IllegalArgumentException if the configuration is invalid, or lacks this server
    */
   public void recover(Path directory, Configuration survivors) throws IOException {
@@ -294,6 +348,7 @@ public final class RaftBuilder {
                 + id
                 + " has lost its data, leave it out of the recovery, and add it afterwards");
       }
+      requireNoRepeat(stores.stable().load(), survivors);
       Raft.recoverCluster(stores.stable(), stores.log(), stores.snapshots(), survivors);
       LOG.info(
           "{} is recovered with the members {}, and keeps its entries up to index {}",
@@ -305,6 +360,32 @@ public final class RaftBuilder {
       throw e;
     }
     OwnedResources.await(owned.closeSoon());
+  }
+
+  /**
+   * Lets {@link #recover} repeat an earlier recovery, after the server has run again.
+   *
+   * @param value the number that {@code recover} has named in its refusal. Each server has its own
+   *     number, which is valid until that server's next start
+   */
+  public RaftBuilder repeatRecovery(long value) {
+    repeatAfterStart = value;
+    return this;
+  }
+
+  private void requireNoRepeat(HardState state, Configuration survivors) throws IOException {
+    boolean isDeliberate = repeatAfterStart != null && repeatAfterStart == state.getLife();
+    if (RepeatedRecovery.isRepeat(state, survivors) && !isDeliberate) {
+      throw new IOException(
+          id
+              + " has run since its last recovery, and a repeat can lose acknowledged writes."
+              + " Nothing was changed. Remove the call of recover from the start-up code. If you do"
+              + " need another recovery with the members "
+              + idsOf(survivors)
+              + ", call repeatRecovery("
+              + state.getLife()
+              + ") on the builder first");
+    }
   }
 
   private void requireMember(Configuration configuration) {
@@ -340,13 +421,19 @@ public final class RaftBuilder {
       throws IOException {
     Transport transport = transports.get();
     owned.add(transport::close);
+    MachineClaim claim = new MachineClaim(machine);
+    owned.add(claim);
     ServerDirectory stores = ServerDirectory.open(new RealDisk(directory), setup.config(), owned);
     String address = start(transport); // first, so that no group begins with an unusable address
     preparation.of(stores, address);
     RealHost host = direct ? RealHost.direct(id, transport) : new RealHost(id, transport);
     owned.add(host::close);
-    return Raft.create(
-        setup, machine, stores.log(), stores.stable(), stores.snapshots(), hostWrapper.apply(host));
+    RaftWiring wiring =
+        new RaftWiring(
+            setup, stores.log(), stores.stable(), stores.snapshots(), hostWrapper.apply(host));
+    Raft raft = wiring.start(machine);
+    claim.keepIf(wiring::hasUsedMachine);
+    return raft;
   }
 
   /** Lets a transport listen, and returns the address of this server. */

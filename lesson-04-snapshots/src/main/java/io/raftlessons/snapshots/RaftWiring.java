@@ -19,6 +19,7 @@ import io.raftlessons.wire.HardState;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Assembles and starts a {@link Raft} server; {@link #start} lists the steps.
@@ -65,6 +66,9 @@ final class RaftWiring {
   private final SnapshotStore snapshots;
   private final Host host;
 
+  /** The cursor of the state machine; null until {@link #start} has read the stores. */
+  private @Nullable MachineCursor startedCursor;
+
   RaftWiring(
       Raft.Setup given, LogStore logStore, StableStore stable, SnapshotStore snapshots, Host host) {
     this.given = given;
@@ -79,12 +83,18 @@ final class RaftWiring {
   /** Returns a running server with the state of the stores. */
   Raft start(StateMachine machine) throws IOException {
     Loaded loaded = loadStores(machine);
+    startedCursor = loaded.cursor();
     Protocol protocol =
         createParts(loaded.restart(), loaded.life(), loaded.history(), loaded.stored());
     PublishedSnapshots published =
         createObservers(protocol.parts(), loaded.history(), protocol.snapshotPart());
     Replica replica = createReplica(loaded, protocol, published);
     return connectAndStart(replica, protocol, published, loaded.stored());
+  }
+
+  /** Returns whether the server has passed a command or a snapshot to its state machine. */
+  boolean hasUsedMachine() {
+    return startedCursor != null && startedCursor.hasUsedMachine();
   }
 
   /** Gives the state machine the newest snapshot, and reads the term, the vote and the log. */

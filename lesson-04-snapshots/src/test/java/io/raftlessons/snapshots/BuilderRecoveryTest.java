@@ -2,14 +2,19 @@ package io.raftlessons.snapshots;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchIOException;
 
 import io.raftlessons.core.RaftConfig;
 import io.raftlessons.membership.Configurations;
+import io.raftlessons.runtime.FileStableStore;
+import io.raftlessons.runtime.RealDisk;
 import io.raftlessons.wire.Configuration;
+import io.raftlessons.wire.HardState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -61,6 +66,62 @@ class BuilderRecoveryTest {
     group.add("s6");
 
     assertThat(List.of("s1", "s2", "s6")).map(group::count).containsOnly(8);
+  }
+
+  /** Recovers s1 alone, and lets it write a command. */
+  private void recoverAndRun(RaftBuilder builder) throws IOException {
+    builder.recover(group.directory("s1"), group.voters("s1"));
+    group.start("s1");
+    group.write(1);
+    group.stop("s1");
+  }
+
+  /** Returns the value that the refusal of a recovery names. */
+  private long refusedWithValue(RaftBuilder builder, String... members) throws IOException {
+    HardState before = changeHardState(state -> state);
+    IOException refusal =
+        catchIOException(() -> builder.recover(group.directory("s1"), group.voters(members)));
+    assertThat(refusal).hasMessageContaining("has run since its last recovery");
+    assertThat(changeHardState(state -> state)).isEqualTo(before);
+    return Long.parseLong(refusal.getMessage().replaceAll(".*repeatRecovery\\((\\d+).*", "$1"));
+  }
+
+  private HardState changeHardState(UnaryOperator<HardState.Builder> change) throws IOException {
+    try (var stable = new FileStableStore(new RealDisk(group.directory("s1")), "state")) {
+      stable.save(change.apply(stable.load().toBuilder()).build());
+      return stable.load();
+    }
+  }
+
+  @Test
+  void repeatedRecoveryNeedsValueThatIsStaleAfterTheNextStart() throws IOException {
+    group.create("s1");
+    group.stop("s1");
+    recoverAndRun(group.builder("s1"));
+
+    long value = refusedWithValue(group.builder("s1"), "s1");
+    recoverAndRun(group.builder("s1").repeatRecovery(value));
+
+    assertThat(refusedWithValue(group.builder("s1").repeatRecovery(value), "s1"))
+        .isNotEqualTo(value);
+    group.start("s1");
+    assertThat(group.count("s1")).isEqualTo(2);
+  }
+
+  @Test
+  void recoveryWithOtherMembersIsNoRepeatUnlessVersion019HasMadeTheFirst() throws IOException {
+    group.create("s1");
+    group.stop("s1");
+    group.builder("s1").recover(group.directory("s1"), group.voters("s1", "s2"));
+    group.start("s1");
+    group.stop("s1");
+    refusedWithValue(group.builder("s1"), "s2", "s1");
+    recoverAndRun(group.builder("s1"));
+
+    changeHardState(state -> state.clearRecoveredMembers().clearRecoveredLife());
+
+    recoverAndRun(
+        group.builder("s1").repeatRecovery(refusedWithValue(group.builder("s1"), "s1", "s3")));
   }
 
   @Test

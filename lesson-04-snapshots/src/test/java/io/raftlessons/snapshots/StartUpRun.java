@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /** Three simulated servers, whose stores are prepared as a {@link RaftBuilder} prepares them. */
 final class StartUpRun {
@@ -54,6 +55,11 @@ final class StartUpRun {
 
   final SimWorld world;
 
+  /** Changes the setup of each server that starts afterwards. */
+  UnaryOperator<Raft.Setup> setups = UnaryOperator.identity();
+
+  boolean preVote = true;
+
   private final Backup backup;
   private final Map<String, Way> ways = new TreeMap<>();
   private final Map<String, ManualCluster.Stores> stores = new TreeMap<>();
@@ -85,9 +91,10 @@ final class StartUpRun {
         RaftConfig.builder(id)
             .electionTimeout(Duration.ofMillis(500))
             .heartbeatInterval(Duration.ofMillis(150))
+            .preVote(preVote)
             .build();
     var noTrailingEntries = new SnapshotConfig(1_000, Duration.ofHours(1), 0, 1_024, 1L << 40);
-    Raft.Setup setup = SnapshotParts.setup(config, noTrailingEntries, observer);
+    Raft.Setup setup = setups.apply(SnapshotParts.setup(config, noTrailingEntries, observer));
     machines.put(id, new ManualCluster.Lines());
     rafts.put(id, Raft.create(setup, machines.get(id), own.log, own.stable, own.snapshots, host));
   }

@@ -64,11 +64,12 @@ class ThrowingTransportTest {
   @AutoClose private final CapturedLog log = new CapturedLog("io.raftlessons.membership").muted();
 
   private Raft leader() throws IOException {
+    return leader(Raft.builder(RaftConfig.defaults("a")).bootstrap());
+  }
+
+  private Raft leader(RaftBuilder builder) throws IOException {
     Raft raft =
-        Raft.builder(RaftConfig.defaults("a"))
-            .transport(new ThrowingTransport())
-            .bootstrap()
-            .open(directory, new RaftBuilderTest.Count());
+        builder.transport(new ThrowingTransport()).open(directory, new RaftBuilderTest.Count());
     await().atMost(SOON).until(() -> raft.state() == Role.LEADER);
     return raft;
   }
@@ -81,7 +82,7 @@ class ThrowingTransportTest {
           .anyMatch(line -> line.contains("addressProblem failed for malformed"))
           .anyMatch(line -> line.contains("Transport.members failed"));
     }
-    try (Raft raft = leader()) {
+    try (Raft raft = leader(Raft.builder(RaftConfig.defaults("a")))) {
       assertThat(raft.addNonvoter("b", "b", 0, SOON)).succeedsWithin(SOON);
     }
   }
