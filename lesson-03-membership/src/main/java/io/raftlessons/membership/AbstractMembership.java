@@ -93,7 +93,7 @@ public abstract class AbstractMembership implements Membership, PeerListener {
     refusals = new DiskRefusals(config);
     recorder = new DiskRecorder(config, stored, disks);
     contacts = new FollowerContactMonitor(config);
-    moves = new MoveCheck(config, disks, refusals);
+    moves = new MoveCheck(disks, refusals);
     changes = new ConfigurationChanges(log, history, transfer, replication, disks, moves, this);
     firstCommit = new FirstCommit(log, history, replication);
     losses = new RecoveryLossCheck(stored.getRecoveredIndex(), log, history, replication);

@@ -1,6 +1,5 @@
 package io.raftlessons.membership;
 
-import io.raftlessons.core.RaftConfig;
 import io.raftlessons.core.Step;
 import io.raftlessons.runtime.PeerIdentity;
 import io.raftlessons.runtime.Reasons;
@@ -19,16 +18,14 @@ import org.jspecify.annotations.Nullable;
  * would lose the member at once, because a configuration takes effect before its commit.
  *
  * <p>The leader asks which process answers at the new address. If none does, the move is allowed,
- * because an operator may announce a move before the server restarts.
+ * because an operator may announce a move before the server restarts. The leader also asks the old
+ * address, even if the member has been silent for long. A copy of the member's disk has the same id
+ * as the original, so only an answer at the old address shows that the member has not moved.
  *
  * <p>The leader also refuses a move from an address that its transport can use to one that it
  * cannot. Open connections would hide the mistake until the servers restart and elect nobody.
  */
 final class MoveCheck {
-  /** For how many minimum election timeouts after its last message a member may still run. */
-  private static final int RUNNING_TIMEOUTS = 4;
-
-  private final long runningNanos;
   private final DiskIdentityCheck disks;
   private final DiskRefusals refusals;
 
@@ -40,8 +37,7 @@ final class MoveCheck {
   /** The move that was checked last; null before the first one. */
   private @Nullable Move latest;
 
-  MoveCheck(RaftConfig config, DiskIdentityCheck disks, DiskRefusals refusals) {
-    runningNanos = RUNNING_TIMEOUTS * config.electionTimeoutNanos();
+  MoveCheck(DiskIdentityCheck disks, DiskRefusals refusals) {
     this.disks = disks;
     this.refusals = refusals;
   }
@@ -115,13 +111,18 @@ final class MoveCheck {
       // The probe gets half of the remaining time, so that a move to a silent host can commit.
       Duration limit = Duration.ofNanos(Math.max(0, deadline / 2 - step.now() / 2));
       atNewAddress = identify(id, address, limit);
-      // A refused server at the old address is not the member, and must not block the move.
-      boolean isHealthy = step.now() - step.heardAt(id) < runningNanos && !refusals.suspects(id);
-      atOldAddress = isHealthy && !isOfLeader ? identify(id, member.getAddress(), limit) : nobody();
+      atOldAddress = isOfLeader ? nobody() : identify(id, member.getAddress(), limit);
     }
 
     boolean isChecked() {
-      return unusable.isPresent() || (atNewAddress.isDone() && atOldAddress.isDone());
+      return unusable.isPresent()
+          || (atNewAddress.isDone() && (atOldAddress.isDone() || !hasFoundProcess()));
+    }
+
+    /** Returns whether a process has answered at the new address, so that the old one matters. */
+    private boolean hasFoundProcess() {
+      return !atNewAddress.isCompletedExceptionally()
+          && atNewAddress.getNow(Optional.empty()).isPresent();
     }
 
     /**
@@ -155,12 +156,19 @@ final class MoveCheck {
       if (hasAnotherDisk(member, found)) {
         return Optional.of("has another disk");
       }
-      // A process with another disk is not the member, although it has the member's address.
       Optional<PeerIdentity> running =
-          atOldAddress.getNow(Optional.empty()).filter(old -> !hasAnotherDisk(member, old));
+          atOldAddress.getNow(Optional.empty()).filter(old -> mayBeMember(member, old));
       boolean isSecond =
           isOfLeader || running.filter(old -> old.process() != found.process()).isPresent();
       return isSecond ? Optional.of("is a second process") : Optional.empty();
+    }
+
+    /**
+     * Returns whether the process at the old address may be the member. If that process names no
+     * disk, only its refused messages can show that it is another server.
+     */
+    private boolean mayBeMember(Server member, PeerIdentity old) {
+      return old.storage() == 0 ? !refusals.suspects(member.getId()) : !hasAnotherDisk(member, old);
     }
 
     private boolean hasAnotherDisk(Server member, PeerIdentity found) {
@@ -177,7 +185,7 @@ final class MoveCheck {
           + address
           + " uses the same id, but "
           + difference
-          + ". Give a new server an id of its own and a new directory";
+          + ". Give a new server an id of its own and a new directory. To move the member, stop it first, and take its directory along";
     }
   }
 }

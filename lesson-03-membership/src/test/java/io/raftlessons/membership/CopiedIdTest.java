@@ -144,6 +144,36 @@ class CopiedIdTest {
     assertRefused(member, "is a second process");
   }
 
+  @Test
+  void copyOfTheDiskIsRefusedWhileTheMemberIsSilentButAnswersAtItsAddress() throws IOException {
+    start(3);
+    group.cutOff.add(member);
+    group.run(3_000);
+    answers.put(NEW, new PeerIdentity(SECOND_PROCESS, diskOf(member)));
+    assertRefused(member, "is a second process");
+  }
+
+  @Test
+  void copyOfTheDiskIsRefusedAlsoAfterARefusedMessageWithTheMembersId() throws IOException {
+    start(3);
+    group.stores.remove(member);
+    group.start(member);
+    group.run(100);
+    answers.put(NEW, new PeerIdentity(SECOND_PROCESS, answers.get(member).storage()));
+    assertRefused(member, "is a second process");
+  }
+
+  @Test
+  void moveToAnAddressWhereNobodyAnswersDoesNotWaitForTheOldAddress() throws IOException {
+    start(3);
+    group.host(leader.id()).identities =
+        address ->
+            address.equals(NEW)
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : new CompletableFuture<>();
+    assertMoves(member, NEW);
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void serverThatHasMovedWithItsDiskGetsItsNewAddress(boolean namesDisk) throws IOException {
