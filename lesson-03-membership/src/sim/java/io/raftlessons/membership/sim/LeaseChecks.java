@@ -104,12 +104,11 @@ final class LeaseChecks implements Check {
    * @throws Violation if another server may have been elected
    */
   void checkLeaseRead(String leader, long term) {
-    Set<String> all = voters.apply(leader);
-    // A step can answer a read and then change one voter. A majority of either configuration
-    // overlaps every majority of the other.
-    Set<String> earlier = earlierVoters.getOrDefault(leader, all);
-    long still = countWithholding(all, leader, term);
-    if (still <= all.size() / 2 && countWithholding(earlier, leader, term) <= earlier.size() / 2) {
+    // A step answers its reads before it changes a voter, so the voters before the step count.
+    Set<String> all = earlierVoters.getOrDefault(leader, voters.apply(leader));
+    long still =
+        all.stream().filter(v -> v.equals(leader) || withholdsVote(v, leader, term)).count();
+    if (still <= all.size() / 2) {
       throw new Violation(
           "LeaseHolds",
           String.format(
@@ -129,10 +128,6 @@ final class LeaseChecks implements Check {
               + term
               + ", but it has told another server to start an election");
     }
-  }
-
-  private long countWithholding(Set<String> among, String leader, long term) {
-    return among.stream().filter(v -> v.equals(leader) || withholdsVote(v, leader, term)).count();
   }
 
   private boolean withholdsVote(String voter, String leader, long term) {

@@ -85,6 +85,14 @@ class LeaseChecksTest {
   }
 
   @Test
+  void removalInTheSameStepDoesNotExcuseAReadWithoutALease() {
+    voters.remove("b");
+    leaderEndsStep();
+    voters.remove("a");
+    isBroken();
+  }
+
+  @Test
   void singleVoterAlwaysHasLease() {
     voters.removeAll(List.of("a", "b"));
     checks.checkLeaseRead("leader", TERM);
