@@ -41,7 +41,7 @@ public abstract class AbstractSequencer implements Sequencer {
   private static final long MIN_AGE_NANOS = 5_000_000_000L;
 
   /** Replaces {@link #MIN_AGE_NANOS} for a node that is too slow; see {@link #minAge}. */
-  private static final long RETRY_AGE_NANOS = 30_000_000_000L;
+  public static final long RETRY_AGE_NANOS = 30_000_000_000L;
 
   /** How long a node must have answered steadily before this leader hands over to it. */
   static final long TAKE_OVER_NANOS = 10_000_000_000L;

@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.log.sim;
 
+import io.raftlessons.cluster.log.AbstractSequencer;
 import io.raftlessons.cluster.log.LogConfig;
 import io.raftlessons.cluster.log.LogParts;
 import io.raftlessons.cluster.log.Segment;
@@ -10,6 +11,7 @@ import io.raftlessons.sim.SimWorld;
 import io.raftlessons.sim.Violation;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 
 /**
  * Simulates the logs of partitions on three to five nodes, with random and with {@linkplain
@@ -37,12 +39,6 @@ public final class PartitionLogScenario implements Scenario {
 
   /** The part of {@link #ECHO} in which a leader includes a node that was missing. */
   private static final long REJOIN = 10_000 * MILLI;
-
-  /**
-   * How long a leader keeps a segment before it retries a node that was too slow. The value is that
-   * of {@code AbstractSequencer.RETRY_AGE_NANOS}.
-   */
-  private static final long RETRY = 30_000 * MILLI;
 
   private static final long CALM = 2_000 * MILLI;
 
@@ -194,30 +190,30 @@ public final class PartitionLogScenario implements Scenario {
     /** Runs until no fault can still make a correct leader open a segment. */
     private void awaitEndOfEcho() {
       long end = world.now() + ECHO;
-      List<BooleanSupplier> rejoined =
-          cluster.partitions().stream().map(this::rejoinCondition).toList();
+      List<Long> acknowledged =
+          cluster.partitions().stream().map(PartitionChecks::acknowledged).toList();
       world.runUntil(world.now() + REJOIN);
-      if (!rejoined.stream().allMatch(BooleanSupplier::getAsBoolean)) {
+      if (IntStream.range(0, acknowledged.size())
+          .anyMatch(partition -> leavesOutSlowNode(partition, acknowledged.get(partition)))) {
         world.reach().count("node left out as too slow");
-        end += RETRY;
+        end += AbstractSequencer.RETRY_AGE_NANOS;
       }
       world.runUntil(end);
     }
 
-    /**
-     * Returns a condition that holds when the copies of all running nodes count in the last
-     * segment. Each copy must also have grown to the LSN that is acknowledged now.
-     */
-    private BooleanSupplier rejoinCondition(PartitionChecks partition) {
-      long acknowledged = partition.acknowledged();
-      return () -> {
-        Segment last = partition.chain().last().orElseThrow();
-        return world.ids().stream()
-            .filter(world::isUp)
-            .map(last.disks()::get)
-            .allMatch(
-                disk -> disk != null && cluster.segment(last.id()).on(disk).tail >= acknowledged);
-      };
+    /** Returns whether a running node lags in the last segment, and may count as too slow. */
+    private boolean leavesOutSlowNode(int partition, long acknowledged) {
+      Segment last = cluster.partition(partition).chain().last().orElseThrow();
+      return world.ids().stream()
+          .filter(world::isUp)
+          .filter(node -> !keepsUp(last, node, acknowledged))
+          .anyMatch(node -> cluster.slowCopies().mayBeTooSlow(partition, last, node));
+    }
+
+    /** Returns whether a node's copy counts in a segment, and has grown to an LSN. */
+    private boolean keepsUp(Segment segment, String node, long lsn) {
+      Long disk = segment.disks().get(node);
+      return disk != null && cluster.segment(segment.id()).on(disk).tail >= lsn;
     }
 
     private List<Long> versions() {

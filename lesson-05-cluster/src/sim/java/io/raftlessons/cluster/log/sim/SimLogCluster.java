@@ -60,6 +60,8 @@ final class SimLogCluster implements Check {
    */
   private final Map<Long, Deque<Entry>> unsynced = new TreeMap<>();
 
+  private final SlowCopies slowCopies;
+
   private MomentListener moments = (moment, node, segment) -> {};
 
   /** The node that has lost its copies; "" if none has. */
@@ -73,6 +75,7 @@ final class SimLogCluster implements Check {
   SimLogCluster(long seed, Settings settings, LogParts parts) {
     this.settings = settings;
     this.parts = parts;
+    slowCopies = new SlowCopies(settings.log());
     List<String> ids = IntStream.rangeClosed(1, settings.nodes()).mapToObj(n -> "n" + n).toList();
     world = new SimWorld(seed, ids, this::start, checks);
     checks.add(new ElectionChecks(world.reach()));
@@ -95,6 +98,7 @@ final class SimLogCluster implements Check {
 
   @Override
   public void sent(Envelope envelope) {
+    slowCopies.sent(envelope, world.now());
     SegmentMessage message = envelope.getSegmentMessage();
     if (message.hasSealed()) {
       count(message.getSealed().getSealed() ? "copy sealed" : "copy refused to be sealed");
@@ -140,6 +144,7 @@ final class SimLogCluster implements Check {
     partition.changed(chain);
     Segment last = chain.last().orElseThrow();
     segment(last.id()).joinedChain(last);
+    slowCopies.joinedChain(number, last);
     partition.onEnoughDisks(segment(last.id()).committable());
   }
 
@@ -177,6 +182,10 @@ final class SimLogCluster implements Check {
 
   List<PartitionChecks> partitions() {
     return partitions;
+  }
+
+  SlowCopies slowCopies() {
+    return slowCopies;
   }
 
   Settings settings() {
