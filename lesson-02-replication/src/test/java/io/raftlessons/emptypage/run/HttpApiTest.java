@@ -124,7 +124,18 @@ class HttpApiTest {
       String request = "GET /kv/color HTTP/1.1\r\nHost: other.test\r\nConnection: close\r\n\r\n";
       socket.getOutputStream().write(request.getBytes(UTF_8));
       assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
-          .startsWith("HTTP/1.1 403");
+          .startsWith("HTTP/1.1 403")
+          .contains("RAFT_ALLOWED_HOSTS");
+    }
+  }
+
+  @Test
+  void requestForTheHostOfAContainerIsServed() throws IOException {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), api.port())) {
+      String request = "GET /none HTTP/1.0\r\nHost: host.docker.internal\r\n\r\n";
+      socket.getOutputStream().write(request.getBytes(UTF_8));
+      assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
+          .startsWith("HTTP/1.1 404");
     }
   }
 }

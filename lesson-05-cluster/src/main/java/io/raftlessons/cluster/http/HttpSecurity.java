@@ -2,8 +2,14 @@ package io.raftlessons.cluster.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftlessons.cluster.config.ClusterConfig;
+import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.security.ClusterTls;
+import io.raftlessons.cluster.security.ReachablePorts;
+import io.raftlessons.runtime.AllowedHosts;
 import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.eclipse.jetty.http.HttpFields;
@@ -17,14 +23,35 @@ import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The protection of an HTTP server: TLS and a token.
+ * The protection of an HTTP server: TLS, a token, or a check of the host name.
  *
  * @param tls the certificate of the node; empty for a server without TLS
  * @param token the token that requests must contain; empty if they need none
+ * @param hosts the host names that requests without a token may have; empty to accept all
  */
-public record HttpSecurity(Optional<ClusterTls> tls, Optional<String> token) {
-  /** The settings of a server that only programs on the same machine can reach. */
+public record HttpSecurity(
+    Optional<ClusterTls> tls, Optional<String> token, Optional<AllowedHosts> hosts) {
+  /** The settings of a server that accepts every request. */
   public static final HttpSecurity NONE = new HttpSecurity(Optional.empty(), Optional.empty());
+
+  public HttpSecurity(Optional<ClusterTls> tls, Optional<String> token) {
+    this(tls, token, Optional.empty());
+  }
+
+  /**
+   * Returns the protection of a node's port. A web page has no token, and the certificate does not
+   * fit its name. Only a loopback port without either must therefore check the host name.
+   */
+  public static HttpSecurity of(
+      ClusterConfig config, Optional<ClusterTls> tls, Optional<String> token) {
+    if (tls.isPresent() || token.isPresent() || !ReachablePorts.isLoopback(config.bindAddress())) {
+      return new HttpSecurity(tls, token);
+    }
+    List<String> names = new ArrayList<>(config.get(Settings.ALLOWED_HOSTS));
+    names.add(config.bindAddress());
+    names.add(config.get(Settings.ADVERTISED_ADDRESS));
+    return new HttpSecurity(tls, token, Optional.of(new AllowedHosts(names)));
+  }
 
   /** Returns the settings of a connector with TLS; empty for one without. */
   public Optional<SslContextFactory.Server> server() {
@@ -32,7 +59,8 @@ public record HttpSecurity(Optional<ClusterTls> tls, Optional<String> token) {
   }
 
   /**
-   * Returns a handler that refuses requests without the token, and passes all others on.
+   * Returns a handler that refuses requests without the token or for a foreign host name, and
+   * passes all others on.
    *
    * @param source the component that the error answers name in {@code source}
    * @param open requests that need no token: a path such as "/health", or a method and a path such
@@ -42,6 +70,7 @@ public record HttpSecurity(Optional<ClusterTls> tls, Optional<String> token) {
   public Handler.Wrapper guard(String source, Set<String> open) {
     return token
         .<Handler.Wrapper>map(secret -> new TokenGuard(secret, source, open))
+        .or(() -> hosts.map(allowed -> new HostGuard(allowed, source)))
         .orElseGet(Handler.Wrapper::new);
   }
 

@@ -11,7 +11,8 @@ class KvstoreDependenciesTest {
   private static final String PROGRAM = "io\\.raftlessons\\.(kvstore|emptypage\\.replica)";
   private static final String ALLOWED =
       "io\\.raftlessons\\.(kvstore\\..*|emptypage\\.(?!node|server).*|wire\\.plain\\..*"
-          + "|runtime\\.(Internal|Disk|RealDisk|Reasons|MapDbVolume)|cluster\\.s3\\.EmbeddedS3)";
+          + "|runtime\\.(AllowedHosts|Internal|Disk(\\$File)?|PrivateFiles|RealDisk|Reasons|MapDbVolume)"
+          + "|cluster\\.s3\\.EmbeddedS3)";
 
   @Test
   void programUsesOnlyTheCoursesClassesTheDiskTheS3ServerAndLibraries() {
