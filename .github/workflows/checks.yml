@@ -84,6 +84,7 @@ jobs:
       - name: Start the cluster
         run: |
           ../cluster certs certs
+          install -m 600 /dev/null .env
           sed -e "s/^NODE_UID=.*/NODE_UID=$(id -u)/" \
             -e "s/^S3_SECRET_ACCESS_KEY=/&$(openssl rand -hex 24)/" .env.example > .env
           docker compose up --detach --wait

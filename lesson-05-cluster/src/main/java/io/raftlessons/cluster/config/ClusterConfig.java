@@ -90,6 +90,11 @@ public final class ClusterConfig {
         .toList();
   }
 
+  /** Returns {@code bootstrap-expect}, which by default is the number of listed addresses. */
+  public int expectedNodes() {
+    return get(Settings.BOOTSTRAP_EXPECT).orElse(Math.max(1, metadataAddresses().size()));
+  }
+
   /** Returns the URLs of the admin ports that commands use, without a slash at the end. */
   public List<URI> adminUrls() {
     String urls = get(Settings.ADMIN);

@@ -5,6 +5,7 @@ import io.grpc.StatusRuntimeException;
 import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.ClusterIdentity;
 import io.raftlessons.cluster.config.Settings;
+import io.raftlessons.cluster.config.Settings.Listener;
 import io.raftlessons.cluster.http.AddressRace;
 import io.raftlessons.cluster.operator.CreationClaim;
 import io.raftlessons.cluster.operator.NodeCalls;
@@ -35,8 +36,8 @@ import org.slf4j.LoggerFactory;
  * each other, the later one therefore sees the earlier one. If both see each other, the one with
  * the higher id withdraws its claim.
  *
- * <p>A node that does not answer may have data. With {@link Settings#BOOTSTRAP_EXPECT}, a node
- * therefore creates the cluster only while enough nodes answer that they have none.
+ * <p>A node that does not answer may have data. A node therefore creates the cluster only while all
+ * listed nodes answer that they have none, or as many as {@link Settings#BOOTSTRAP_EXPECT} says.
  */
 final class ClusterSearch {
   /** Number of rounds in a row in which a node must find nobody before it creates a cluster. */
@@ -73,6 +74,9 @@ final class ClusterSearch {
     /** The names of the nodes without data, including this node. */
     final Set<String> emptyNodes = new TreeSet<>();
 
+    /** The addresses that have not answered, except for the one that this node advertises. */
+    final List<String> silent = new ArrayList<>();
+
     /** Whether a process accepts connections, but has not answered in time. */
     boolean hasSlowNode;
   }
@@ -100,7 +104,7 @@ final class ClusterSearch {
    * @throws IOException if the node's port cannot be bound
    */
   ClusterIdentity findOrCreate() throws IOException, InterruptedException {
-    int expected = config.get(Settings.BOOTSTRAP_EXPECT);
+    int expected = config.expectedNodes();
     if (config.autoProvision() && config.metadataAddresses().size() + 1 < expected) {
       throw new CommandException(
           String.format(
@@ -119,9 +123,7 @@ final class ClusterSearch {
       claim.announce(); // Other nodes may have the address of this one.
       return ClusterIdentity.create(config.clusterName());
     }
-    if (expected > 1) {
-      claim.listen();
-    }
+    claim.listen(); // The node that creates the cluster may list more nodes than this one does.
     boolean mayCreate = config.autoProvision();
     int roundsNeeded = ROUNDS_BEFORE_CREATION;
     int roundsAlone = 0;
@@ -143,15 +145,9 @@ final class ClusterSearch {
         claim.announce();
         roundsAlone = 0; // Only rounds that begin after the announcement count.
         continue;
-      } else if (mayCreate && round.emptyNodes.size() < expected) {
+      } else if (mayCreate && lacksNodes(round)) {
         roundsAlone = 0;
-        round.reasons.add(
-            String.format(
-                Locale.ROOT,
-                "a new cluster needs %d nodes that run without data and with %s, but has only %s",
-                expected,
-                Settings.BOOTSTRAP_EXPECT.variable(),
-                String.join(", ", round.emptyNodes)));
+        round.reasons.add(explainLack(round));
       } else if (mayCreate) {
         roundsAlone = round.rivals.isEmpty() && !round.hasSlowNode ? roundsAlone + 1 : 0;
         if (roundsAlone >= roundsNeeded) {
@@ -164,6 +160,31 @@ final class ClusterSearch {
       }
       Thread.sleep(pause.toMillis());
     }
+  }
+
+  /**
+   * Returns whether too few nodes have answered that they have no data. The default counts no
+   * names, because a list may lack this node, or may contain another node twice.
+   */
+  private boolean lacksNodes(Round round) {
+    return config
+        .get(Settings.BOOTSTRAP_EXPECT)
+        .map(expected -> round.emptyNodes.size() < expected)
+        .orElse(!round.silent.isEmpty());
+  }
+
+  private String explainLack(Round round) {
+    return String.format(
+        Locale.ROOT,
+        "this node creates no cluster yet, because %s. Start the other nodes, or correct %s. Only if the cluster has never existed, set %s (%s) to %d, the number of nodes that run without data (%s)",
+        round.silent.isEmpty()
+            ? "it expects " + config.expectedNodes() + " nodes"
+            : "nodes with data may be at " + String.join(", ", round.silent),
+        Settings.METADATA_ADDRESSES.name(),
+        Settings.BOOTSTRAP_EXPECT.name(),
+        Settings.BOOTSTRAP_EXPECT.variable(),
+        round.emptyNodes.size(),
+        String.join(", ", round.emptyNodes));
   }
 
   private Optional<ClusterIdentity> find(Round round) {
@@ -202,6 +223,10 @@ final class ClusterSearch {
     Optional<String> id = CreationClaim.idIn(failure);
     Optional<String> emptyNode = CreationClaim.emptyNodeIn(failure);
     emptyNode.ifPresent(round.emptyNodes::add);
+    if (emptyNode.isEmpty()
+        && !address.equalsIgnoreCase(config.advertised(config.thisNode(), Listener.NODE))) {
+      round.silent.add(address);
+    }
     if (id.isPresent()) {
       if (!id.get().equals(claim.id())) {
         round.rivals.add(id.get());

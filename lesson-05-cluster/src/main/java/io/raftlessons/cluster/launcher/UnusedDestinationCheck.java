@@ -32,9 +32,9 @@ final class UnusedDestinationCheck {
   /** Whether snapshots prevent the creation. An unreadable store does so only if required. */
   private final boolean refusesSnapshots;
 
-  /** Returns the check for a node. With {@code bootstrap-expect}, no operator reads a warning. */
+  /** Returns the check for a node. If it waits for other nodes, no operator reads a warning. */
   static UnusedDestinationCheck ofNode(ClusterConfig config, Consumer<String> warn) {
-    return new UnusedDestinationCheck(config, warn, config.get(Settings.BOOTSTRAP_EXPECT) > 1);
+    return new UnusedDestinationCheck(config, warn, config.expectedNodes() > 1);
   }
 
   UnusedDestinationCheck(ClusterConfig config, Consumer<String> warn) {

@@ -114,6 +114,10 @@ class StandaloneNodesTest {
   @Test
   void nodeDoesNotCreateASecondClusterAndRefusesAWrongOne() throws Exception {
     nodes.start(1);
+    nodes.awaitOutput(1, "because nodes with data may be at 127.0.0.1:");
+    nodes.awaitOutput(1, "RAFT_BOOTSTRAP_EXPECT");
+    nodes.kill(1);
+    nodes.start(1, "RAFT_BOOTSTRAP_EXPECT", "1");
     nodes.manageThrough(1);
     nodes.awaitVoters(1);
     counter.add(1);

@@ -35,11 +35,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("cluster")
@@ -101,6 +103,8 @@ class ClusterSearchTest {
             "node-" + node,
             "auto-provision",
             "true",
+            "bootstrap-expect",
+            "1",
             "metadata-client.addresses",
             addresses);
     return new ClusterSearch(
@@ -135,6 +139,65 @@ class ClusterSearchTest {
                         .allMatch(
                             node -> searches.get(3 - node).isDone() || requests.get(node) > 150));
     assertThat(searches).filteredOn(Future::isDone).singleElement().satisfies(Future::get);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'1,2,3', '1,2,3'", "'1,2,3', 1", "'2,3', 1"})
+  @Tag("slow")
+  void byDefaultTheFounderWaitsForEachListedNode(
+      String ofFounder, String ofOthers, @TempDir Path data) throws Exception {
+    Commands ports = new Commands(data);
+    for (int node : List.of(1, 2, 3)) {
+      assertThat(searches).as("before node-%s starts", node).noneMatch(Future::isDone);
+      String addresses =
+          Stream.of((node == 1 ? ofFounder : ofOthers).split(","))
+              .map(number -> "127.0.0.1:" + ports.port(Integer.parseInt(number), Listener.NODE))
+              .collect(Collectors.joining(","));
+      Map<String, String> flags =
+          Map.of(
+              "node-name",
+              "node-" + node,
+              "auto-provision",
+              "node-1",
+              "metadata-client.addresses",
+              addresses);
+      NodeCalls calls = counting(node);
+      CreationClaim claim = claim(node, ports.port(node, Listener.NODE));
+      open.addAll(List.of(calls, claim));
+      ClusterConfig config = ConfigLoader.load(flags, ports.environment);
+      searches.add(
+          threads.submit(
+              new ClusterSearch(config, calls, claim, Duration.ofMillis(5))::findOrCreate));
+      int before = requests.get(1);
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> requests.get(1) > before + 45 || searches.get(0).isDone());
+    }
+    assertThat(searches.get(0).get(1, TimeUnit.MINUTES).bootstrapped()).isFalse();
+  }
+
+  @Test
+  void nodeThatListsOnlyItselfCreatesTheClusterAlthoughItCannotReachItself() throws Exception {
+    try (CreationClaim claim = claim(1, 0);
+        NodeCalls calls =
+            new NodeCalls(Optional.empty()) {
+              @Override
+              public <Q extends Message, A extends Message> Iterator<A> call(
+                  String address, MethodDescriptor<Q, A> method, Q request, Duration limit) {
+                throw Status.UNAVAILABLE.asRuntimeException();
+              }
+            }) {
+      Map<String, String> flags =
+          Map.of(
+              "node-name", "node-1",
+              "auto-provision", "true",
+              "advertised-address", "raft-1",
+              "metadata-client.addresses", "raft-1:5122");
+      ClusterSearch search =
+          new ClusterSearch(ConfigLoader.load(flags, Map.of()), calls, claim, Duration.ofMillis(5));
+      assertThat(threads.submit(search::findOrCreate).get(1, TimeUnit.MINUTES).bootstrapped())
+          .isFalse();
+    }
   }
 
   private static ClusterConfig expectingThree(int node, String creator, String addresses) {

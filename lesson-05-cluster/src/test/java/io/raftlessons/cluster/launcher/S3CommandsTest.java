@@ -211,6 +211,10 @@ class S3CommandsTest {
       String setting = "worker.snapshots.require-unused-destination";
       assertThatThrownBy(() -> warningsOfNode(Map.of("bootstrap-expect", "3")))
           .hasMessageContainingAll(restore, setting + " to false");
+      String addresses = "metadata-client.addresses";
+      assertThatThrownBy(() -> warningsOfNode(Map.of(addresses, "raft-1:5122,raft-2:5122")))
+          .hasMessageContaining(restore);
+      assertThat(warningsOfNode(Map.of(addresses, "raft-1:5122"))).hasSize(1);
       assertThat(warningsOfNode(Map.of())).hasSize(1);
       assertThat(warningsOfNode(Map.of("bootstrap-expect", "3", setting, "false"))).hasSize(1);
       assertThat(

@@ -12,12 +12,17 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -55,7 +60,7 @@ class DeployFilesTest {
     environment.replaceAll((name, value) -> value.startsWith("${") ? "from-.env" : value);
     ClusterConfig config = load(environment);
 
-    assertThat(config.get(Settings.BOOTSTRAP_EXPECT)).isEqualTo(config.metadataAddresses().size());
+    assertThat(config.expectedNodes()).isEqualTo(config.metadataAddresses().size());
     assertThat(config.thisNode()).isEqualTo(node);
     assertThat(config.autoProvision()).isEqualTo(node == 1);
     assertThat(config.metadataAddresses()).contains(config.advertised(node, Listener.NODE));
@@ -81,7 +86,7 @@ class DeployFilesTest {
                 .replace("$(POD_NAME)", "raft-" + node));
     ClusterConfig config = load(environment);
 
-    assertThat(config.get(Settings.BOOTSTRAP_EXPECT)).isEqualTo(config.metadataAddresses().size());
+    assertThat(config.expectedNodes()).isEqualTo(config.metadataAddresses().size());
     assertThat(config.autoProvision()).isEqualTo(node == 1);
     assertThat(config.metadataAddresses()).contains(config.advertised(node, Listener.NODE));
     assertThat(config.tls()).isPresent();
@@ -123,6 +128,34 @@ class DeployFilesTest {
 
     assertThat(IMAGE_VERSION.matcher(read(file)).results().map(found -> found.group(1)))
         .containsOnly(version);
+  }
+
+  @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "files have no modes")
+  void commandsOfTheReadmeKeepTheSecretsFromOtherAccounts() throws Exception {
+    List<String> secrets = List.of(".env", "kubernetes/s3.env");
+    Files.createDirectory(directory.resolve("kubernetes"));
+    for (String file : secrets) {
+      Files.writeString(directory.resolve(file + ".example"), read(file + ".example"));
+    }
+    String commands =
+        read("README.md")
+            .replace("\\\n", "")
+            .lines()
+            .filter(line -> line.matches("(install|cp|sed) .*\\.env"))
+            .collect(Collectors.joining("\n"));
+
+    Process shell =
+        new ProcessBuilder("bash", "-ec", "umask 022\n" + commands)
+            .directory(directory.toFile())
+            .start();
+
+    assertThat(shell.waitFor()).isZero();
+    for (String file : secrets) {
+      assertThat(directory.resolve(file)).content().contains("SECRET_ACCESS_KEY=");
+      assertThat(Files.getPosixFilePermissions(directory.resolve(file)))
+          .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+    }
   }
 
   /** The AWS SDK prefers {@code no_proxy} to {@code NO_PROXY}, and Docker sets both. */
