@@ -74,6 +74,9 @@ public final class Diagnosis {
       return List.of(split.get()); // All other advice would depend on which cluster is right.
     }
     diagnosis.checkReplication(node -> true);
+    if (diagnosis.problems.isEmpty()) {
+      answers.forEach(diagnosis::checkReady); // A problem above would explain the status better.
+    }
     diagnosis.checkNumberOfVoters();
     diagnosis.checkVersions();
     diagnosis.checkRetention();
@@ -156,7 +159,7 @@ public final class Diagnosis {
   private void checkNodes(Predicate<String> mustAnswer) {
     for (String name : status.foreign()) {
       add(
-          "%s belongs to another cluster than %s, which are a majority. If its disk was replaced while it had --auto-provision, stop it, move its data directory away, run 'cluster remove %s', and start it again. Keep the directory, because it has the writes that clients have sent to the other cluster. Set --bootstrap-expect on all nodes to prevent a second cluster",
+          "%s belongs to another cluster than %s, which are a majority. If its disk was replaced while it had --auto-provision, stop it, move its data directory away, run 'cluster remove %s', and start it again. Keep the directory, because it has the writes that clients have sent to the other cluster. To prevent a second cluster, list all nodes in metadata-client.addresses, and leave --bootstrap-expect out",
           name, String.join(", ", answers.keySet()), name.replace("node-", ""));
     }
     for (String url : status.unknown()) {
@@ -417,6 +420,13 @@ public final class Diagnosis {
       add(
           "the clock of %s is %.1f s ahead of the clock of %s. Synchronize the clocks, for example with chrony",
           last.getKey(), difference / 1000.0, first.getKey());
+    }
+  }
+
+  private void checkReady(String name, Answer answer) {
+    String obstacle = answer.health().status();
+    if (!obstacle.isEmpty() && !obstacle.equals(Health.OK)) {
+      add("%s is not ready for clients: %s", name, obstacle);
     }
   }
 

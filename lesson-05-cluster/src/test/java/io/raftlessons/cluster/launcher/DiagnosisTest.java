@@ -74,6 +74,13 @@ class DiagnosisTest {
   }
 
   @Test
+  void nodeThatCannotServeClientsIsReported() {
+    String hung = HEALTH.replace("{\"version\"", "{\"status\": \"the ingress hangs\", \"version\"");
+    answer("node-2", "follower", hung, 0);
+    assertThat(problems()).containsExactly("node-2 is not ready for clients: the ingress hangs");
+  }
+
+  @Test
   void stoppedNodeIsReportedWithItsEnd() {
     answers.remove("node-3");
     status =
