@@ -5,6 +5,7 @@ import io.raftlessons.cluster.config.NodePorts;
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.operator.StallWatch;
 import io.raftlessons.cluster.security.ClusterTls;
+import io.raftlessons.runtime.PrivateFiles;
 import io.raftlessons.runtime.Reasons;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -230,10 +231,10 @@ public final class AdminHttp {
   }
 
   /**
-   * Sends a POST request and writes the answer to a file, which replaces an existing one. The
-   * future fails as that of {@link #send}, and also if no data arrives for a while: a machine that
-   * loses its power closes no connections. It fails with a {@link FileSystemException} if the file
-   * cannot be written.
+   * Sends a POST request and writes the answer to a private file, which replaces an existing one.
+   * The future fails as that of {@link #send}, and also if no data arrives for a while: a machine
+   * that loses its power closes no connections. It fails with a {@link FileSystemException} if the
+   * file cannot be written.
    *
    * @param limit as for {@link #postAndWait}, until the answer begins
    * @param silence maximum time without new data, once the answer has begun
@@ -241,6 +242,7 @@ public final class AdminHttp {
   public CompletableFuture<Path> download(URI uri, Path file, Duration limit, Duration silence) {
     try {
       Files.deleteIfExists(file); // An earlier attempt may have begun it.
+      PrivateFiles.createFile(file);
     } catch (IOException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -273,7 +275,7 @@ public final class AdminHttp {
   private static void append(Path file, byte[] piece, CompletableFuture<?> download) {
     try {
       if (!download.isDone()) {
-        Files.write(file, piece, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        Files.write(file, piece, StandardOpenOption.APPEND);
       }
     } catch (FileSystemException e) {
       download.completeExceptionally(e);

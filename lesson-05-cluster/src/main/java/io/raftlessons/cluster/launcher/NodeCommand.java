@@ -43,9 +43,10 @@ final class NodeCommand {
 
   /**
    * Executes its arguments as a command that ignores Ctrl-C. The launcher then stops the nodes in
-   * order. Otherwise idle nodes would end while the others need them to store their last steps.
+   * order. Otherwise idle nodes would end while the others need them to store their last steps. The
+   * umask hides the crash report of the JVM from other accounts, because it quotes the memory.
    */
-  private static final String UNINTERRUPTED = "trap '' INT; exec \"$@\"";
+  private static final String UNINTERRUPTED = "trap '' INT; umask o-rwx; exec \"$@\"";
 
   /** Executes its arguments as a command that leaves the processors to the nodes. */
   private static final String LOW_PRIORITY = "exec $(command -v nice) \"$@\"";

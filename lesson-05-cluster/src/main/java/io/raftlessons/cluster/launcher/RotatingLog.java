@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.launcher;
 
+import io.raftlessons.runtime.PrivateFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -65,7 +66,8 @@ final class RotatingLog implements Closeable {
   }
 
   private OutputStream open() throws IOException {
-    return Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    PrivateFiles.open(file).close(); // A log may contain keys and the errors of handlers.
+    return Files.newOutputStream(file, StandardOpenOption.APPEND);
   }
 
   @Override

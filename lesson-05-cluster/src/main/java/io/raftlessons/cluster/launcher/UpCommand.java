@@ -7,6 +7,7 @@ import io.raftlessons.cluster.control.ControlException;
 import io.raftlessons.cluster.node.NodeMain;
 import io.raftlessons.cluster.node.OutputQueue;
 import io.raftlessons.cluster.security.ReachablePorts;
+import io.raftlessons.runtime.PrivateFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -121,6 +122,7 @@ final class UpCommand extends BaseCommand {
       throw new CommandException("a cluster is already running in " + directory.root());
     }
     directory.create();
+    PrivateFiles.open(directory.launcherOutput()).close();
     Process launcher =
         command
             .redirectInput(new File("/dev/null"))

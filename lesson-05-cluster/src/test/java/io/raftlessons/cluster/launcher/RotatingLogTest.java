@@ -7,10 +7,14 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class RotatingLogTest {
@@ -36,6 +40,21 @@ class RotatingLogTest {
     assertThat(lines("node-1.log.2")).containsExactly("line 5");
     try (Stream<Path> files = Files.list(directory)) {
       assertThat(files).hasSize(3);
+    }
+  }
+
+  @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "files have no modes")
+  void otherAccountsCannotReadAnOldOrANewFile() throws IOException {
+    Files.createFile(file());
+    Files.setPosixFilePermissions(file(), PosixFilePermissions.fromString("rw-r--r--"));
+    try (RotatingLog log = new RotatingLog(file(), 12, 2)) {
+      log.line("line 1");
+      log.line("line 2");
+    }
+    for (String name : List.of("node-1.log", "node-1.log.1")) {
+      assertThat(Files.getPosixFilePermissions(directory.resolve(name)))
+          .doesNotContain(PosixFilePermission.OTHERS_READ);
     }
   }
 
