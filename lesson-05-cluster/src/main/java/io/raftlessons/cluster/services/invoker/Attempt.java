@@ -20,6 +20,7 @@ import io.raftlessons.runtime.Reasons;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -69,6 +70,7 @@ final class Attempt {
       };
 
   private final EventLoop loop;
+  private final LongSupplier quorumTime;
   private final AttemptOptions options;
   private final Function<ServiceCommand.Builder, CompletableFuture<ServiceReply>> append;
   private final LongSupplier numbers;
@@ -114,7 +116,7 @@ final class Attempt {
   /** When the attempt entered the queue, or when it started, by the clock of the loop. */
   private long since;
 
-  /** Whether the attempt gives up its slot as soon as the closures that it has announced end. */
+  /** Whether the attempt gives up its slot as soon as its current closures end. */
   private boolean suspensionPostponed;
 
   /**
@@ -148,21 +150,29 @@ final class Attempt {
   private boolean hasSuccessor;
 
   /**
+   * Whether the next attempt takes over the {@link #ticket}, so that this one must not close it.
+   */
+  private boolean passesSlotOn;
+
+  /**
+   * @param quorumTime returns about the time by which timers fire, in milliseconds
    * @param append appends a command as the leader
    * @param numbers returns a number that is higher than those of all earlier attempts
    * @param over is called once, when the attempt has ended and all its commands are applied
    */
   Attempt(
       EventLoop loop,
+      LongSupplier quorumTime,
       AttemptStart start,
       AttemptOptions options,
-      AttemptQueue queue,
+      AttemptQueue.Ticket ticket,
       SilentDeployments silentDeployments,
       LostTime lostTime,
       Function<ServiceCommand.Builder, CompletableFuture<ServiceReply>> append,
       LongSupplier numbers,
       Consumer<Attempt> over) {
     this.loop = loop;
+    this.quorumTime = quorumTime;
     this.start = start.withoutFrames();
     this.options = options;
     this.silentDeployments = silentDeployments;
@@ -171,7 +181,7 @@ final class Attempt {
     this.numbers = numbers;
     this.over = over;
     since = loop.now();
-    ticket = queue.newTicket(start);
+    this.ticket = ticket;
     memory = new AttemptMemory(loop, ticket, this::flushReceived);
     decoder = new FrameDecoder(options.longestMessage(), ByteString.EMPTY);
   }
@@ -197,6 +207,27 @@ final class Attempt {
     return !ticket.isWaiting();
   }
 
+  /** Returns the next attempt if it takes over the slot of this one. It must read the journal. */
+  Optional<Attempt> successorInSlot() {
+    if (!passesSlotOn) {
+      return Optional.empty();
+    }
+    Attempt next =
+        new Attempt(
+            loop,
+            quorumTime,
+            start,
+            options,
+            ticket,
+            silentDeployments,
+            lostTime,
+            append,
+            numbers,
+            over);
+    next.state = AttemptState.LOADING;
+    return Optional.of(next);
+  }
+
   /** Returns the memory that a replay needs. Long entries share the memory of the journal. */
   private static long copiedBytes(ByteString replay) {
     // The Start message comes first, and has a copy of the object's state.
@@ -211,7 +242,8 @@ final class Attempt {
     number = numbers.getAsLong();
     knownEntries = current.journalSize();
     since = loop.now();
-    closures.replay(replay);
+    lastMessage = since;
+    closures.replay(replay, abortMillis());
     stream = client.open(start.deployment(), start.path(), start.id(), new PostedListener());
     CompletableFuture<Void> sent = new CompletableFuture<>();
     stream.send(replay, () -> sent.complete(null));
@@ -260,20 +292,27 @@ final class Attempt {
   }
 
   void notified(List<Frame> entries, int journalSize) {
+    if (!state.receives()) {
+      return;
+    }
+    if (postponedAt != NEVER && hasTimeLimit()) {
+      // These entries may end the time limit. The handler then needs a moment for its next step.
+      long earliest = loop.now() + SUSPENDS_WITHIN_NANOS - options.inactivity().toNanos();
+      postponedAt = Math.max(postponedAt, earliest);
+    }
     entries.forEach(closures::stored);
-    if (!closures.hasAnnounced()) {
+    if (!closures.hasCurrent()) {
       postponedAt = NEVER;
     }
     if (!state.sends()) {
-      if (askedBesideClosure && state.receives()) {
-        missedResult = true;
-        active(); // In an open request, these entries would have delayed the abort, too.
-      }
+      missed(entries);
       return;
     }
     withheld = withheld.concat(ByteString.copyFrom(entries.stream().map(Frame::toBytes).toList()));
     entriesWithWithheld = journalSize;
-    if (suspensionPostponed && !closures.hasAnnounced()) {
+    if (suspensionPostponed
+        && !closures.hasCurrent()
+        && entries.stream().allMatch(OpenClosures::isResult)) {
       // With this result, the handler would begin its next closure and keep the slot.
       giveUpSlot();
       return;
@@ -282,6 +321,22 @@ final class Attempt {
       sendWithheld();
     }
     suspendIfDrained();
+  }
+
+  /** Handles entries that were stored after the end of the request. */
+  private void missed(List<Frame> entries) {
+    if (entries.stream().anyMatch(OpenClosures::isCancellation)) {
+      // JN-29. The attempt does not fail, because a retry policy could then kill the call. The call
+      // keeps its slot, or it would wait behind calls whose closures hang, too.
+      passesSlotOn = true;
+      stream.abort();
+      stopReceiving(AttemptState.STORING);
+      appendNext();
+      endIfStored();
+    } else if (askedBesideClosure) {
+      missedResult = true;
+      active(); // In an open request, these entries would have delayed the abort, too.
+    }
   }
 
   private void sendWithheld() {
@@ -356,6 +411,7 @@ final class Attempt {
   private void cut() {
     collected = ByteString.EMPTY;
     failure = null;
+    passesSlotOn = false;
     stream.abort();
     stopReceiving(AttemptState.ABORTED);
   }
@@ -482,9 +538,7 @@ final class Attempt {
       return;
     }
     collected = collected.concat(piece.bytes());
-    if (piece.isLast() && piece.type() == MessageType.RUN) {
-      closures.announce();
-    }
+    closures.received(piece);
     boolean last = piece.isLast() && MessageType.endsAttempt(piece.type());
     if (last) {
       stopReceiving(AttemptState.STORING);
@@ -641,7 +695,11 @@ final class Attempt {
 
   private void endIfStored() {
     if (!state.receives() && inFlight == null && collected.isEmpty() && failure == null) {
-      memory.close();
+      if (passesSlotOn) {
+        memory.closeExceptSlot();
+      } else {
+        memory.close();
+      }
       end(AttemptState.ENDED);
     }
   }
@@ -656,9 +714,9 @@ final class Attempt {
    * needs the slot. A service that has not answered yet is not asked, because it may still be
    * starting.
    *
-   * <p>A closure that this attempt has announced postpones the request, at most for the inactivity
-   * timeout. A replayed closure does not, because a handler that has abandoned a closure would
-   * otherwise keep a slot in each of its later attempts (JN-28).
+   * <p>A {@linkplain OpenClosures#hasCurrent current} closure postpones the request for the
+   * inactivity timeout, or until its time limit. Other closures do not, because a handler that has
+   * abandoned a closure would otherwise keep a slot in each of its later attempts (JN-28).
    *
    * @return whether the request was made or postponed within the last second, so that the slot may
    *     soon be free
@@ -670,7 +728,8 @@ final class Attempt {
             && !ticket.isWaiting()
             && collected.isEmpty()
             && loop.now() - lastMessage >= time.toNanos();
-    if (state.sends() && postponedAt <= loop.now() - options.inactivity().toNanos()) {
+    boolean expired = state.sends() && postponedAt <= loop.now() - options.inactivity().toNanos();
+    if (expired && !hasTimeLimit()) {
       giveUpSlot();
     }
     if (suspensionPostponed || !state.sends()) {
@@ -679,7 +738,7 @@ final class Attempt {
     if (!silent) {
       return false;
     }
-    suspensionPostponed = closures.hasAnnounced();
+    suspensionPostponed = closures.hasCurrent();
     if (!suspensionPostponed) {
       giveUpSlot();
     } else if (postponedAt == NEVER) {
@@ -687,6 +746,20 @@ final class Attempt {
       askedAt = postponedAt;
     }
     return loop.now() - askedAt < SUSPENDS_WITHIN_NANOS;
+  }
+
+  /**
+   * Returns whether a timer may end the wait for a closure before the abort. After the end of the
+   * request, the handler would miss that timer, and a closure that hangs would keep the slot.
+   */
+  private boolean hasTimeLimit() {
+    return closures.hasTimeLimitBefore(abortMillis());
+  }
+
+  /** Returns the quorum time at which the attempt is aborted unless a message passes. */
+  private long abortMillis() {
+    Duration left = options.inactivity().plus(options.abort()).minusNanos(loop.now() - lastMessage);
+    return quorumTime.getAsLong() + left.toMillis();
   }
 
   /** Asks the service to suspend for the sake of another invocation. */
@@ -715,7 +788,7 @@ final class Attempt {
 
   /** Returns whether a closure postpones the suspension if another invocation needs the slot. */
   boolean postpones() {
-    return state.sends() && closures.hasAnnounced();
+    return state.sends() && closures.hasCurrent();
   }
 
   /** Returns whether the attempt has been waiting for this time, or running for this time. */

@@ -153,9 +153,14 @@ final class AttemptMemory {
 
   /** Frees everything, because the attempt has ended. */
   void close() {
+    ticket.close();
+    closeExceptSlot();
+  }
+
+  /** Frees the memory for messages. The next attempt takes over the ticket with its slot. */
+  void closeExceptSlot() {
     lease.cancel();
     returnWindow(windowBytes);
-    ticket.close();
     ticket.keepMessages(0);
   }
 

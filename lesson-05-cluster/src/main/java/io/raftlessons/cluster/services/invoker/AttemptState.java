@@ -14,7 +14,7 @@ package io.raftlessons.cluster.services.invoker;
  *    | asked to       |
  *    v suspend        |
  *  HALF_CLOSED &lt;------+
- *    | last message or failure (also in RUNNING and DRAINING)
+ *    | cancellation; last message or failure (also in RUNNING and DRAINING)
  *    v
  *  STORING ---all applied---&gt; ENDED &lt;---no command in flight--- ABORTED
  *
@@ -38,7 +38,7 @@ enum AttemptState {
   /** The request has ended, so the service must suspend the handler when it needs a result. */
   HALF_CLOSED,
 
-  /** The service has sent its last message or has failed. The rest goes to the log. */
+  /** The service has ended, has failed or has missed a cancellation. The rest goes to the log. */
   STORING,
 
   /** The stream is cut. The attempt waits for the outcome of its last command. */

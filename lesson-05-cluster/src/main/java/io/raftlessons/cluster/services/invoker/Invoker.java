@@ -384,9 +384,10 @@ public final class Invoker {
     Attempt attempt =
         new Attempt(
             loop,
+            quorumTime,
             start,
             options.of(start.handler()),
-            queue,
+            queue.newTicket(start),
             silentDeployments,
             lostTime,
             this::append,
@@ -397,13 +398,16 @@ public final class Invoker {
         slots.computeIfAbsent(
             attempt.deployment(),
             id -> new AttemptQueue.Slots(() -> drained == null ? options.maxAttempts() : 0));
-    Runnable load = () -> starter.start(attempt.id(), latest -> loaded(attempt, latest));
     ByteString replay = start.frames();
-    if (attempt.enqueue(ofDeployment, replay, load)) {
+    if (attempt.enqueue(ofDeployment, replay, () -> load(attempt))) {
       attempt.open(client, start, replay);
     } else {
       makeRoomLater();
     }
+  }
+
+  private void load(Attempt attempt) {
+    starter.start(attempt.id(), latest -> loaded(attempt, latest));
   }
 
   /** Starts an attempt that has waited, unless its admission is out of date. */
@@ -500,7 +504,7 @@ public final class Invoker {
 
   /**
    * Returns the started attempts of a deployment. Those without a closure come first, then those
-   * with only replayed closures, and then the others from the oldest postponement on.
+   * whose closures postpone nothing, and then the others from the oldest postponement on.
    */
   private List<Attempt> inOrderOfSuspension(String deployment) {
     return started()
@@ -516,7 +520,11 @@ public final class Invoker {
     if (!current.remove(attempt.id(), attempt)) {
       return;
     }
-    if (attempt.hasSuccessor()) {
+    Optional<Attempt> inSameSlot = attempt.successorInSlot();
+    if (inSameSlot.isPresent()) {
+      current.put(attempt.id(), inSameSlot.get());
+      load(inSameSlot.get());
+    } else if (attempt.hasSuccessor()) {
       ready(attempt.id());
     } else if (attempt.state() == AttemptState.LOST) {
       // The state machine reports no invocation twice whose attempt has not failed in the log.

@@ -58,6 +58,12 @@ final class ServiceSession implements HandlerContext.Attempt {
     void count(String what);
   }
 
+  /** The code of a handler. */
+  interface Handler {
+    /** Runs the handler from its beginning, and returns its output. */
+    String run(HandlerContext context) throws TerminalException;
+  }
+
   private final String uri;
   private final String path;
   private final Process process;
@@ -66,6 +72,7 @@ final class ServiceSession implements HandlerContext.Attempt {
   private final KnownJournal journal = new KnownJournal();
   private final Set<Integer> closures = new TreeSet<>();
   private final Set<Integer> runningClosures = new TreeSet<>();
+  private Handler handler = this::outputOf;
   private @Nullable Start start;
 
   /** How many journal entries of the replay are missing. */
@@ -87,6 +94,11 @@ final class ServiceSession implements HandlerContext.Attempt {
     this.path = path;
     this.process = process;
     this.random = random;
+  }
+
+  /** Runs this handler instead of the one that the path names. */
+  void use(Handler other) {
+    handler = other;
   }
 
   /** Handles a part of the request. */
@@ -127,7 +139,7 @@ final class ServiceSession implements HandlerContext.Attempt {
     blocked = null;
     HandlerContext context = new HandlerContext(uri, journal, start, this);
     try {
-      output(context, OutputCommand.newBuilder().setValue(value(outputOf(context))).build());
+      output(context, OutputCommand.newBuilder().setValue(value(handler.run(context))).build());
     } catch (TerminalException e) {
       process.count("handler: terminal error");
       Failure failure =

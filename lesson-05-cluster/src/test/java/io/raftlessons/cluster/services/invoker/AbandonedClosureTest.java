@@ -1,5 +1,7 @@
 package io.raftlessons.cluster.services.invoker;
 
+import static io.raftlessons.cluster.services.machine.ServiceMessages.END;
+import static io.raftlessons.cluster.services.machine.ServiceMessages.output;
 import static io.raftlessons.cluster.services.machine.ServiceMessages.proposal;
 import static io.raftlessons.cluster.services.machine.ServiceMessages.run;
 import static io.raftlessons.cluster.services.machine.ServiceMessages.sleep;
@@ -10,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.cluster.services.invoker.ScriptedClient.ScriptedStream;
 import io.raftlessons.cluster.services.monitor.PostponedSlots;
+import io.raftlessons.cluster.services.protocol.MessageType;
 import io.raftlessons.cluster.services.wire.Handler;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -43,9 +46,23 @@ class AbandonedClosureTest {
     return stream;
   }
 
-  /** Returns the second attempt of a handler that has announced closure 1 and timer 2. */
+  /** Starts a handler whose closure 1 has outlasted a first timer, and that announces timer 2. */
+  private ScriptedStream outlastTimer(long sleepMillis) {
+    ScriptedStream stream = test.callAndAccept();
+    stream.says(run(1), sleep(99, test.millis()));
+    test.pass(ofMillis(20));
+    stream.says(sleep(2, test.millis() + sleepMillis));
+    test.settle();
+    return stream;
+  }
+
+  /** Returns the second attempt of a handler that has left closure 1 behind, and awaits timer 2. */
   private ScriptedStream replayClosure() {
-    announceClosure(HOUR);
+    outlastTimer(HOUR);
+    return nextAttempt();
+  }
+
+  private ScriptedStream nextAttempt() {
     test.loseLeadership();
     test.lead(2);
     return test.service.latest().answers(200);
@@ -77,7 +94,99 @@ class AbandonedClosureTest {
     replay.says(proposal(1, "paid"), suspension(2));
     test.settle();
     assertThat(replay.aborted).isFalse();
-    assertThat(test.journal(replay.id)).hasSize(4);
+    assertThat(test.journal(replay.id)).hasSize(6);
+  }
+
+  @Test
+  void j28RetriedClosureHearsAResultThatMayEndItsWait() {
+    ScriptedStream first = test.callAndAccept();
+    first.says(run(1));
+    test.pass(ofSeconds(1));
+    ScriptedStream retry = nextAttempt();
+    test.call();
+    test.pass(ofSeconds(10));
+    assertThat(retry.requestEnded).isFalse();
+    test.pass(ofMillis(600));
+    assertThat(retry.requestEnded).isTrue();
+  }
+
+  @Test
+  void j28PostponementLastsUntilTheTimeLimitAndAMomentForTheNextStep() {
+    ScriptedStream stream = announceClosure(25_000);
+    test.call();
+    test.pass(ofMillis(25_900));
+    assertThat(stream.typesReceived()).endsWith(MessageType.completionOf(MessageType.SLEEP));
+    assertThat(stream.requestEnded).isFalse();
+    test.pass(ofMillis(500));
+    assertThat(stream.requestEnded).isTrue();
+  }
+
+  @Test
+  void timerOfAFinishedStepDoesNotExtendThePostponementForAnAbandonedClosure() {
+    ScriptedStream stream = test.callAndAccept();
+    stream.says(run(3), sleep(4, test.millis() + 25_000), proposal(3, "paid"));
+    test.settle();
+    stream.says(run(1), sleep(2, test.millis() + 100));
+    test.call();
+    test.pass(ofMillis(10_600));
+    assertThat(stream.requestEnded).isTrue();
+  }
+
+  @Test
+  void cancelledHandlerHearsItsCancellationAndThenGivesUpItsSlotDespiteARetriedClosure() {
+    announceClosure(25_000);
+    ScriptedStream retry = nextAttempt();
+    test.call();
+    test.pass(ofSeconds(1));
+    test.cancel(retry.id);
+    assertThat(retry.typesReceived()).endsWith(MessageType.SIGNAL);
+    test.pass(ofMillis(600));
+    assertThat(retry.requestEnded).isTrue();
+  }
+
+  @Test
+  void j29AttemptThatMissesACancellationIsReplacedInItsSlotWithoutAFailure() {
+    ScriptedStream deaf = replayClosure();
+    String waiting = test.call();
+    test.pass(ofSeconds(1));
+    test.cancel(deaf.id);
+    test.settle();
+    assertThat(deaf.aborted).isTrue();
+    assertThat(test.status(deaf.id).getFailures()).isZero();
+    ScriptedStream next = test.service.latest().answers(200);
+    assertThat(next.id).isEqualTo(deaf.id);
+    assertThat(next.typesReceived()).endsWith(MessageType.SIGNAL);
+
+    next.says(output("undone"), END);
+    test.settle();
+    assertThat(test.service.latest().id).isEqualTo(waiting);
+  }
+
+  @Test
+  void resultsThatHaveArrivedAreStoredAlthoughACancellationAbortsTheAttempt() {
+    ScriptedStream deaf = replayClosure();
+    test.call();
+    test.pass(ofSeconds(1));
+    deaf.says(run(3), proposal(3, "paid"));
+    deaf.says(proposal(1, "shipped"));
+    test.run();
+    test.cancel(deaf.id);
+    test.settle();
+    assertThat(test.service.latest().typesReceived())
+        .filteredOn(type -> type == MessageType.completionOf(MessageType.RUN))
+        .hasSize(2);
+  }
+
+  @Test
+  void slotIsFreedIfTheCallEndsBeforeItsNextAttemptTakesTheSlotOver() {
+    ScriptedStream deaf = replayClosure();
+    String waiting = test.call();
+    test.pass(ofSeconds(1));
+    deaf.says(proposal(1, "paid"));
+    test.run();
+    test.cancel(deaf.id);
+    test.kill(deaf.id);
+    assertThat(test.service.latest().id).isEqualTo(waiting);
   }
 
   @Test
@@ -125,7 +234,7 @@ class AbandonedClosureTest {
 
   @Test
   void resultThatTheServiceNoLongerGetsStillDelaysTheAbort() {
-    ScriptedStream stream = announceClosure(15_000);
+    ScriptedStream stream = outlastTimer(15_000);
     test.call();
     test.pass(ofSeconds(11));
     assertThat(stream.requestEnded).isTrue();
@@ -137,7 +246,7 @@ class AbandonedClosureTest {
 
   @Test
   void attemptThatMissesAResultAlsoGetsTheTimeOfThoseThatWereAbortedSo() {
-    ScriptedStream first = announceClosure(15_000);
+    ScriptedStream first = outlastTimer(15_000);
     test.call();
     test.pass(ofMillis(45_100));
     assertThat(first.aborted).isTrue();

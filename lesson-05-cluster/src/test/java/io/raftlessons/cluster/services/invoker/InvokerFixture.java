@@ -15,6 +15,7 @@ import io.raftlessons.cluster.services.machine.InvocationIds;
 import io.raftlessons.cluster.services.machine.Limits;
 import io.raftlessons.cluster.services.machine.ReferenceSuspensionRules;
 import io.raftlessons.cluster.services.machine.ServiceMachine;
+import io.raftlessons.cluster.services.machine.ServiceMessages;
 import io.raftlessons.cluster.services.machine.wire.InvocationState;
 import io.raftlessons.cluster.services.protocol.MessageType;
 import io.raftlessons.cluster.services.protocol.wire.Failure;
@@ -25,6 +26,7 @@ import io.raftlessons.cluster.services.wire.Invoke;
 import io.raftlessons.cluster.services.wire.Kill;
 import io.raftlessons.cluster.services.wire.Lead;
 import io.raftlessons.cluster.services.wire.PutDeployment;
+import io.raftlessons.cluster.services.wire.SendSignal;
 import io.raftlessons.cluster.services.wire.Service;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.cluster.services.wire.ServiceReply;
@@ -283,6 +285,13 @@ final class InvokerFixture implements Leadership {
   /** Makes this many calls, and returns their ids. */
   List<String> fillSlots(int calls) {
     return Stream.generate(this::call).limit(calls).toList();
+  }
+
+  void cancel(String id) {
+    SendSignal.Builder signal =
+        SendSignal.newBuilder().setId(id).setSignal(ServiceMessages.CANCEL.toByteString());
+    apply(ServiceCommand.newBuilder().setSignal(signal).build());
+    run();
   }
 
   void kill(String id) {

@@ -26,7 +26,7 @@ public final class ServiceMessages {
   public static final Frame END = Frame.of(MessageType.END, End.getDefaultInstance());
 
   /** The signal that cancels an invocation. */
-  static final Signal CANCEL =
+  public static final Signal CANCEL =
       Signal.newBuilder().setIdx(1).setVoid(Void.getDefaultInstance()).build();
 
   private ServiceMessages() {}
