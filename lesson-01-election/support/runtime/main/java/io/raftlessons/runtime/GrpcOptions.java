@@ -10,7 +10,10 @@ import java.util.Optional;
  * The settings of a {@link GrpcTransport}: those that {@link TcpOptions} describes, and two more.
  * Immutable.
  *
- * @param services further services on the same port; they run on their own threads
+ * @param services further services on the same port; they run on their own threads. The port pings
+ *     each connection after {@code aliveInterval} without a message, and closes it if the answer
+ *     takes longer than {@code aliveTimeout}. A ping waits behind a download, so on a thin link
+ *     raise that timeout, or give such a service its own port
  * @param tls encrypts all connections and checks the identity of both ends; empty for plain
  *     connections, which need a private network
  */

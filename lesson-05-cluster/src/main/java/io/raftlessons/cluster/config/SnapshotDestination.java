@@ -14,10 +14,16 @@ public record SnapshotDestination(String bucket, String prefix) {
   static final String NONE = "none";
 
   private static final Pattern FORM =
-      Pattern.compile("s3://([a-z0-9][a-z0-9.-]{1,61}[a-z0-9])((?:/[A-Za-z0-9._-]{1,100}){0,8})");
+      Pattern.compile("s3://([a-z0-9][a-z0-9.-]{1,61}[a-z0-9])((?:/[A-Za-z0-9._-]{1,100}){0,8})/?");
+
+  /** Describes the texts that {@link #parse} accepts. */
+  public static final String SYNTAX =
+      "s3://bucket/prefix, with up to eight parts of letters, digits, '.', '_' and '-' in the prefix, and a bucket in lower case";
 
   static final ValueType<String> TYPE =
-      ValueType.text(NONE + "|" + FORM.pattern(), "`s3://bucket/prefix`, or `none`");
+      ValueType.text(
+          NONE + "|" + FORM.pattern(),
+          SYNTAX.replace("s3://bucket/prefix", "`s3://bucket/prefix`") + ", or `none`");
 
   /** Parses {@code s3://bucket/prefix}; returns empty for any other text. */
   public static Optional<SnapshotDestination> parse(String text) {

@@ -65,7 +65,8 @@ final class BackupCommands extends BaseCommand {
       out().printf("%s can store the snapshots%n", destination);
     } catch (IOException e) {
       throw new CommandException(
-          destination + " cannot store snapshots: " + LocalFiles.reason(e), e);
+          destination + " does not meet the requirements for snapshots: " + LocalFiles.reason(e),
+          e);
     }
   }
 

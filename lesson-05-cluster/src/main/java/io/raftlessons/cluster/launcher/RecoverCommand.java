@@ -222,7 +222,7 @@ final class RecoverCommand extends BaseCommand {
               names(allBut(proposed)), directory().root().resolve(SetAside.PARENT));
     }
     out().println("A recovery reads nothing from S3, where a snapshot may contain lost writes.");
-    out().println("The node replaces the cluster's snapshots there. To keep them, and in a drill,");
+    out().println("The snapshots there stay, and the node adds its own. In a drill,");
     out().println("start it with another worker.snapshots.destination.");
     out().println("If a lost node runs again, it stops when it reaches " + name + ".");
   }

@@ -98,13 +98,13 @@ final class RestoreCommand extends BaseCommand {
 
   private void copy(ClusterDirectory directory, String source, Optional<String> snapshot)
       throws IOException {
-    String prefix = source.replaceFirst("/$", "");
-    if (SnapshotDestination.parse(prefix).isEmpty()) {
-      throw new CommandException("--from is '" + source + "', but it must be s3://bucket/prefix");
+    if (SnapshotDestination.parse(source).isEmpty()) {
+      throw new CommandException(
+          "--from is '" + source + "', but it must be " + SnapshotDestination.SYNTAX);
     }
     ClusterConfig config =
         ConfigLoader.load(
-            Map.of(Settings.SNAPSHOT_DESTINATION.name(), prefix), config().environment());
+            Map.of(Settings.SNAPSHOT_DESTINATION.name(), source), config().environment());
     BucketAccess.during(
         config,
         directory,

@@ -51,7 +51,7 @@ final class SnapshotTables {
     }
     return table.isEmpty()
         ? ""
-        : "%nsnapshots of former owners, which stay until you delete their objects%n%n%s"
+        : "%nsnapshots of former owners and from before a recovery, which stay until you delete their objects%n%n%s"
             .formatted(table);
   }
 

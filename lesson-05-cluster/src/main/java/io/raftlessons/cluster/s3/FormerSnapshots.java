@@ -12,7 +12,7 @@ import software.amazon.awssdk.core.sync.RequestBody;
 
 /**
  * Keeps the last snapshots of the former owners of a destination, so that an operator can undo a
- * takeover.
+ * takeover. A cluster before a manual recovery counts as a former owner, too.
  *
  * <p>Each such snapshot has a marker, {@code former-owner.json}, beside its other objects. The
  * marker is a {@link Retained} list with this one snapshot. Retention looks only at the key of a

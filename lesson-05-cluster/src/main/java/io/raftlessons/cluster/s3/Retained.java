@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.exc.StreamReadException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.MapperFeature;
@@ -29,8 +30,16 @@ import tools.jackson.databind.node.ObjectNode;
  * @param version number of this list; starts at 1 and increases with each change
  * @param snapshots newest first; the indexes are strictly decreasing
  * @param notes by the id of the snapshot. Versions up to 0.10 ignore the notes, and write none
+ * @param abandonedIndex the index up to which failed uploads may be deleted, so that no snapshot up
+ *     to this index may be added; 0 or higher than {@link #newestIndex}. Versions up to 0.19 ignore
+ *     this index
  */
-record Retained(long version, SnapshotOwner owner, List<Entry> snapshots, Map<String, Note> notes) {
+record Retained(
+    long version,
+    SnapshotOwner owner,
+    List<Entry> snapshots,
+    Map<String, Note> notes,
+    long abandonedIndex) {
   static final int FORMAT = 1;
 
   /** Maximum size of the encoded list in bytes. */
@@ -38,6 +47,7 @@ record Retained(long version, SnapshotOwner owner, List<Entry> snapshots, Map<St
 
   private static final String CHECKSUM = "checksum";
   private static final String NOTES = "notes";
+  private static final String ABANDONED_INDEX = "abandonedIndex";
 
   private static final JsonMapper JSON =
       JsonMapper.builder()
@@ -83,6 +93,12 @@ record Retained(long version, SnapshotOwner owner, List<Entry> snapshots, Map<St
       return Objects.requireNonNullElse(Longs.tryParse(id.substring(id.lastIndexOf('-') + 1)), 0L);
     }
 
+    /** Returns the index in a {@link #key}; 0 if the name is no such key. */
+    static long indexOf(String name) {
+      return Objects.requireNonNullElse(
+          Longs.tryParse(name.replaceFirst("^lsn_(\\d+)-.*", "$1")), 0L);
+    }
+
     /** Returns the key. Because of its fixed width, keys are sorted by log index. */
     static String key(SnapshotMeta meta) {
       return String.format(Locale.ROOT, "lsn_%020d-snap_%s", meta.getIndex(), meta.getId());
@@ -103,6 +119,10 @@ record Retained(long version, SnapshotOwner owner, List<Entry> snapshots, Map<St
     notes = Collections.unmodifiableMap(new TreeMap<>(notes));
   }
 
+  Retained(long version, SnapshotOwner owner, List<Entry> snapshots, Map<String, Note> notes) {
+    this(version, owner, snapshots, notes, 0);
+  }
+
   Retained(long version, SnapshotOwner owner, List<Entry> snapshots) {
     this(version, owner, snapshots, Map.of());
   }
@@ -119,6 +139,34 @@ record Retained(long version, SnapshotOwner owner, List<Entry> snapshots, Map<St
   /** Returns the highest index; 0 if there are no snapshots. */
   long newestIndex() {
     return snapshots.isEmpty() ? 0 : snapshots.get(0).index();
+  }
+
+  /** Returns the index that the next snapshot must exceed. */
+  long highestIndex() {
+    return Math.max(newestIndex(), abandonedIndex);
+  }
+
+  /**
+   * Returns whether a manual recovery lies between the newest listed snapshot and another one. A
+   * recovery adds billions to the term, which elections never do.
+   */
+  boolean isSeparatedByRecoveryFrom(SnapshotMeta other) {
+    return !snapshots.isEmpty() && Math.abs(other.getTerm() - snapshots.get(0).term()) >= 1L << 31;
+  }
+
+  /** Returns the next list, to which no snapshot up to this index may be added. */
+  Retained abandoning(long index) {
+    return new Retained(version + 1, owner, snapshots, notes, index);
+  }
+
+  /** Returns whether this {@link Entry#key} names a failed upload that can never be listed. */
+  boolean hasAbandoned(String key) {
+    return Entry.indexOf(key) > newestIndex() && Entry.indexOf(key) <= abandonedIndex;
+  }
+
+  /** Returns this list with the next version. */
+  Retained renumbered() {
+    return abandoning(abandonedIndex);
   }
 
   /** Returns the lowest index of the {@code count} newest snapshots; 0 if there are none. */
@@ -139,7 +187,7 @@ record Retained(long version, SnapshotOwner owner, List<Entry> snapshots, Map<St
   Retained withManual(Entry entry, Retention retention) {
     Map<String, Note> known = new TreeMap<>(notes);
     known.put(entry.id(), new Note(note(entry).time(), Retention.MANUAL));
-    return new Retained(version + 1, owner, snapshots, known).thinned(retention);
+    return new Retained(version + 1, owner, snapshots, known, abandonedIndex).thinned(retention);
   }
 
   List<String> manualIds() {
@@ -171,7 +219,7 @@ record Retained(long version, SnapshotOwner owner, List<Entry> snapshots, Map<St
         keptNotes.put(entry.id(), new Note(note(entry).time(), reason));
       }
     }
-    return new Retained(version, owner, kept, keptNotes);
+    return new Retained(version, owner, kept, keptNotes, abandonedIndex);
   }
 
   /**
@@ -198,7 +246,7 @@ record Retained(long version, SnapshotOwner owner, List<Entry> snapshots, Map<St
         notes);
   }
 
-  /** The content of the file, without its notes and its checksum. */
+  /** The content of the file, without its optional fields and its checksum. */
   private record Content(
       int format,
       long version,
@@ -212,6 +260,9 @@ record Retained(long version, SnapshotOwner owner, List<Entry> snapshots, Map<St
             new Content(FORMAT, version, owner.clusterName(), hex(owner.fingerprint()), snapshots));
     if (!notes.isEmpty()) {
       json.set(NOTES, JSON.valueToTree(notes));
+    }
+    if (abandonedIndex > 0) {
+      json.put(ABANDONED_INDEX, abandonedIndex);
     }
     json.put(CHECKSUM, checksumOf(json));
     return (json.toPrettyString() + "\n").getBytes(StandardCharsets.UTF_8);
@@ -247,7 +298,10 @@ record Retained(long version, SnapshotOwner owner, List<Entry> snapshots, Map<St
           content.version(),
           new SnapshotOwner(content.clusterName(), fingerprint),
           content.snapshots(),
-          notes);
+          notes,
+          json.path(ABANDONED_INDEX).asLong(0));
+    } catch (StreamReadException e) {
+      throw new BrokenException("it is incomplete, or is no JSON");
     } catch (JacksonException e) {
       throw new BrokenException("not a list of snapshots: " + e.getOriginalMessage());
     } catch (IllegalArgumentException e) {

@@ -5,9 +5,11 @@ import io.raftlessons.runtime.UnknownFormatException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -78,8 +80,11 @@ final class RetainedObjects {
   Optional<Retained> read() throws IOException {
     Retry retry = new Retry("reading which snapshots are retained");
     while (retry.again()) {
-      List<String> versions = versions();
-      String name = versions.isEmpty() ? group + LATEST : versions.get(versions.size() - 1);
+      TreeSet<String> versions = new TreeSet<>(versions());
+      if (recovery != null) {
+        versions.addAll(versions()); // One incomplete answer must not make a restore go back.
+      }
+      String name = versions.isEmpty() ? group + LATEST : versions.last();
       try {
         return Optional.of(Retained.decode(name, objects.get(name, Retained.MAX_BYTES).bytes()));
       } catch (ObjectStoreException.NotFound e) {
@@ -89,13 +94,20 @@ final class RetainedObjects {
         // The version was deleted after it was listed, so there must be a higher version.
         retry.failed(e);
       } catch (Retained.BrokenException e) {
-        if (recovery != null) {
+        if (recovery != null && retry.hasFailed()) {
           return recovery.recover(versions.isEmpty() ? 0 : numberOf(name));
         }
-        retry.failed(new IOException(name + " in " + objects + " is damaged: " + Reasons.of(e)));
+        retry.failed(
+            new IOException(
+                "%s in %s is damaged: %s. Move that object out of the prefix, unless a restore has taken the prefix over. Or set another destination"
+                    .formatted(name, objects, Reasons.of(e))));
       }
     }
     throw retry.given();
+  }
+
+  private String keyOf(Retained list) {
+    return group + RETAINED + String.format(Locale.ROOT, "%020d.json", list.version());
   }
 
   private long numberOf(String key) {
@@ -129,15 +141,48 @@ final class RetainedObjects {
       if (next.isEmpty()) {
         return current.orElseThrow();
       }
-      String key =
-          group + RETAINED + String.format(Locale.ROOT, "%020d.json", next.get().version());
       try {
-        objects.putIfAbsent(key, RequestBody.fromBytes(next.get().encode()));
+        write(next.get());
       } catch (ObjectStoreException.PreconditionFailed | ObjectStoreException.Unavailable e) {
         retry.failed(e);
       }
     }
     throw retry.given();
+  }
+
+  /**
+   * Creates a version. If the store keeps only a part of it, creates the next one with the same
+   * content. No other node could repair the list, because it cannot know the owner in the torn one.
+   */
+  private void write(Retained next) throws IOException {
+    try {
+      objects.putIfAbsent(keyOf(next), RequestBody.fromBytes(next.encode()));
+    } catch (ObjectStoreException.PreconditionFailed | ObjectStoreException.Unavailable e) {
+      if (!isTorn(next)) {
+        throw e;
+      }
+      Retained again = next.renumbered();
+      objects.putIfAbsent(keyOf(again), RequestBody.fromBytes(again.encode()));
+    }
+  }
+
+  /**
+   * Returns whether the store has only the beginning of a list that this writer has sent. Asks many
+   * times, because a truncated answer could hide the whole list of another writer.
+   */
+  private boolean isTorn(Retained sent) throws IOException {
+    byte[] whole = sent.encode();
+    for (int attempt = 0; attempt < S3SnapshotOptions.ATTEMPTS; attempt++) {
+      try {
+        byte[] stored = objects.get(keyOf(sent), Retained.MAX_BYTES).bytes();
+        if (stored.length >= whole.length || Arrays.mismatch(stored, whole) < stored.length) {
+          return false;
+        }
+      } catch (ObjectStoreException.NotFound e) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /**
@@ -148,6 +193,7 @@ final class RetainedObjects {
    */
   void copyToLatest() throws IOException {
     Retry retry = new Retry("replacing " + LATEST);
+    Optional<String> refusedTag = Optional.empty();
     while (retry.again()) {
       Optional<ObjectStore.Found> found = latest();
       Retained current = read().orElseThrow();
@@ -161,7 +207,14 @@ final class RetainedObjects {
         } else {
           objects.putIfAbsent(group + LATEST, content);
         }
-      } catch (ObjectStoreException.PreconditionFailed | ObjectStoreException.Unavailable e) {
+      } catch (ObjectStoreException.PreconditionFailed e) {
+        Optional<String> tag = found.map(ObjectStore.Found::etag);
+        if (tag.isPresent() && tag.equals(refusedTag)) {
+          throw e; // No other writer has changed the mirror, so the store has locked it.
+        }
+        refusedTag = tag;
+        retry.failed(e);
+      } catch (ObjectStoreException.Unavailable e) {
         retry.failed(e);
       }
     }
@@ -187,17 +240,14 @@ final class RetainedObjects {
   }
 
   /**
-   * Deletes all versions before the given one, which must have been read from the store.
+   * Returns the keys of all versions before the given one, which must have been read from the
+   * store.
    *
    * @param keys all keys of the group
    */
-  void deleteBefore(Retained retained, List<String> keys) throws IOException {
-    String own = group + RETAINED + String.format(Locale.ROOT, "%020d.json", retained.version());
-    for (String key : keys) {
-      if (isVersion(key) && key.compareTo(own) < 0) {
-        objects.delete(key);
-      }
-    }
+  List<String> keysBefore(Retained retained, List<String> keys) {
+    String own = keyOf(retained);
+    return keys.stream().filter(key -> isVersion(key) && key.compareTo(own) < 0).toList();
   }
 
   /** Limits the attempts of a loop, with a pause between them. */
@@ -221,6 +271,10 @@ final class RetainedObjects {
       last = why;
     }
 
+    boolean hasFailed() {
+      return last != null;
+    }
+
     IOException given() {
       return new IOException(
           String.format(
@@ -229,7 +283,7 @@ final class RetainedObjects {
               what,
               objects,
               S3SnapshotOptions.ATTEMPTS,
-              last == null ? "others were faster" : last),
+              last == null ? "others were faster" : Reasons.of(last)),
           last);
     }
   }

@@ -7,10 +7,13 @@ import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
@@ -81,8 +84,23 @@ record S3Config(
     return "s3://" + bucket + " at " + endpoint;
   }
 
-  /** Returns a new client, which the caller closes. */
-  S3Client connect() {
+  /** Returns a sentence to append to a failure if the endpoint names the bucket; otherwise "". */
+  String endpointAdvice() {
+    boolean namesBucket =
+        String.valueOf(endpoint.getPath()).replaceFirst("/$", "").endsWith("/" + bucket)
+            || String.valueOf(endpoint.getHost()).startsWith(bucket + ".s3");
+    return namesBucket
+        ? ". The endpoint contains the name of the bucket: set %s without the bucket"
+            .formatted(Settings.S3_ENDPOINT_URL.name())
+        : "";
+  }
+
+  /**
+   * Returns a new client, which the caller closes.
+   *
+   * @param signsChunks whether an upload over http is signed chunk by chunk
+   */
+  S3Client connect(boolean signsChunks) {
     if (!isOnThisMachine(endpoint)) {
       ProxyVariable.warnIfMalformed();
     }
@@ -95,6 +113,7 @@ record S3Config(
             .endpointOverride(endpoint)
             .region(Region.of(region))
             .forcePathStyle(true)
+            .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(signsChunks))
             // The SDK refuses to combine these with an address, which each store has.
             .fipsEnabled(false)
             .dualstackEnabled(false)
@@ -121,13 +140,26 @@ record S3Config(
 
   private AwsCredentialsProvider provider() {
     if (credentials.isPresent()) {
-      return StaticCredentialsProvider.create(credentials.get());
+      return StaticCredentialsProvider.create(
+          embedded ? credentials.get() : withSessionToken(credentials.get(), System.getenv()));
     }
     // The embedded store answers an anonymous request with 403. The user's AWS credentials must not
     // be sent to it, and the SDK must not ask the metadata address of a cloud for credentials.
     return embedded
         ? AnonymousCredentialsProvider.create()
         : DefaultCredentialsProvider.builder().build();
+  }
+
+  /**
+   * Adds {@code AWS_SESSION_TOKEN} to the keys from the settings. A token that belongs to other
+   * keys in the environment is left out, because this store must not get that secret.
+   */
+  static AwsCredentials withSessionToken(AwsBasicCredentials keys, Map<String, String> variables) {
+    String token = variables.getOrDefault("AWS_SESSION_TOKEN", "");
+    String owner = variables.getOrDefault("AWS_ACCESS_KEY_ID", "");
+    return token.isEmpty() || !(owner.isEmpty() || owner.equals(keys.accessKeyId()))
+        ? keys
+        : AwsSessionCredentials.create(keys.accessKeyId(), keys.secretAccessKey(), token);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.s3;
 
+import com.google.common.io.ByteStreams;
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.runtime.AddressSyntax;
 import io.raftlessons.runtime.CertificateProblem;
@@ -28,6 +29,7 @@ import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.NoSuchBucketException;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.s3.model.S3Exception;
@@ -46,6 +48,9 @@ public final class S3ObjectStore implements ObjectStore {
   private static final Set<String> TRANSIENT =
       Set.of("RequestTimeout", "IncompleteBody", "BadDigest", "XAmzContentSHA256Mismatch");
 
+  /** The statuses with which a store may answer if it does not understand signed chunks. */
+  private static final Set<Integer> MAY_REFUSE_CHUNKS = Set.of(400, 403, 411, 501);
+
   private final S3Config config;
   private @Nullable S3Client client;
   private boolean closed;
@@ -53,8 +58,27 @@ public final class S3ObjectStore implements ObjectStore {
   /** Whether the client uses a proxy, in words; "" until the client is created. */
   private volatile String route = "";
 
+  /** Whether the client signs an upload over http chunk by chunk, and not as a whole. */
+  private final boolean signsChunks;
+
+  /**
+   * The same bucket for uploads that are signed as a whole; null if this is such a store, or if the
+   * endpoint uses TLS. Some stores refuse signed chunks, and s3proxy refuses large uploads without.
+   */
+  private final @Nullable S3ObjectStore unchunked;
+
+  /** The store, this or {@link #unchunked}, whose kind of upload has succeeded; null before. */
+  private volatile @Nullable S3ObjectStore uploader;
+
   public S3ObjectStore(S3Config config) {
+    this(config, true);
+  }
+
+  private S3ObjectStore(S3Config config, boolean signsChunks) {
     this.config = config;
+    this.signsChunks = signsChunks;
+    boolean mayRefuse = "http".equals(config.endpoint().getScheme()) && !config.embedded();
+    unchunked = signsChunks && mayRefuse ? new S3ObjectStore(config, false) : null;
   }
 
   /**
@@ -78,7 +102,7 @@ public final class S3ObjectStore implements ObjectStore {
     S3Client created;
     try {
       route = config.route();
-      created = config.connect();
+      created = config.connect(signsChunks);
     } catch (IllegalArgumentException | SdkClientException e) {
       // The SDK reads the user's files even if all of their settings are overridden.
       throw new ObjectStoreException(
@@ -121,19 +145,32 @@ public final class S3ObjectStore implements ObjectStore {
   }
 
   private String etagOf(String key) throws ObjectStoreException {
-    return call(
-        key,
-        client -> {
-          String etag = client.headObject(head -> head.bucket(config.bucket()).key(key)).eTag();
-          return etag == null ? "" : etag;
-        });
+    return Objects.requireNonNullElse(head(key).eTag(), "");
+  }
+
+  private HeadObjectResponse head(String key) throws ObjectStoreException {
+    try {
+      return call(key, client -> client.headObject(head -> head.bucket(config.bucket()).key(key)));
+    } catch (ObjectStoreException e) {
+      if (statusOf(e) != 403) {
+        throw e;
+      }
+      throw new ObjectStoreException(
+          Reasons.of(e)
+              + ". The request was a HEAD: check the key's permissions, and that no caching proxy turns HEAD into GET",
+          e.getCause());
+    }
+  }
+
+  /** Returns the HTTP status of the store's answer; 0 if there was no answer. */
+  private static int statusOf(ObjectStoreException e) {
+    return e.getCause() instanceof S3Exception s3 ? s3.statusCode() : 0;
   }
 
   /** Includes the size, because a store that keeps files may not notice that one was truncated. */
   @Override
   public String revision(String key) throws ObjectStoreException {
-    var found =
-        call(key, client -> client.headObject(head -> head.bucket(config.bucket()).key(key)));
+    HeadObjectResponse found = head(key);
     return bare(String.valueOf(found.eTag())) + "/" + found.contentLength();
   }
 
@@ -142,6 +179,25 @@ public final class S3ObjectStore implements ObjectStore {
   }
 
   private void put(String key, RequestBody content, Consumer<PutObjectRequest.Builder> condition)
+      throws ObjectStoreException {
+    S3ObjectStore known = uploader;
+    if (known != null) {
+      known.send(key, content, condition);
+      return;
+    }
+    try {
+      send(key, content, condition);
+      uploader = this;
+    } catch (ObjectStoreException e) {
+      if (unchunked == null || !MAY_REFUSE_CHUNKS.contains(statusOf(e))) {
+        throw e;
+      }
+      unchunked.send(key, content, condition);
+      uploader = unchunked;
+    }
+  }
+
+  private void send(String key, RequestBody content, Consumer<PutObjectRequest.Builder> condition)
       throws ObjectStoreException {
     Optional<String> md5 = md5(key, content);
     call(
@@ -206,11 +262,38 @@ public final class S3ObjectStore implements ObjectStore {
     try {
       response = stream(key, from);
     } catch (ObjectStoreException e) {
-      if (e.getCause() instanceof S3Exception s3 && s3.statusCode() == 416) {
+      if (statusOf(e) != 416) {
+        throw e;
+      }
+      // Some stores answer each range so, and not only one that begins behind the object's end.
+      Long size = head(key).contentLength();
+      if (size != null && from >= size) {
         return InputStream.nullInputStream();
       }
+      response = stream(key, 0);
+    }
+    InputStream in = aborting(key, response);
+    try {
+      if (from > 0 && isWhole(key, response.response())) {
+        ByteStreams.exhaust(ByteStreams.limit(in, from));
+      }
+    } catch (IOException e) {
+      in.close();
       throw e;
     }
+    return in;
+  }
+
+  /** Returns whether the store answers a request for a range with the whole object. */
+  private boolean isWhole(String key, GetObjectResponse answer) throws ObjectStoreException {
+    Long length = answer.contentLength();
+    return answer.contentRange() == null
+        && answer.sdkHttpResponse().statusCode() != 206
+        && (length == null || length.equals(head(key).contentLength()));
+  }
+
+  /** Returns a stream that translates its failures, and that can be closed before its end. */
+  private InputStream aborting(String key, ResponseInputStream<GetObjectResponse> response) {
     return new FilterInputStream(response) {
       @Override
       public int read() throws IOException {
@@ -283,11 +366,24 @@ public final class S3ObjectStore implements ObjectStore {
     int status = e.statusCode();
     String message =
         String.format(
-            Locale.ROOT, "%s in %s (%s): %d %s", key, config.location(), route, status, reason(e));
+            Locale.ROOT,
+            "%s in %s (%s): %d %s%s",
+            key,
+            config.location(),
+            route,
+            status,
+            reason(e),
+            config.endpointAdvice());
+    if (status == 413 || code(e).equals("EntityTooLarge")) {
+      return new ObjectStoreException(
+          message
+              + ". The store or a proxy limits the size of a request: raise that limit above the size of a snapshot (client_max_body_size in nginx)",
+          e);
+    }
     if (e instanceof NoSuchBucketException) {
       return new ObjectStoreException(
-          "there is no bucket %s (%s, %s): create it, or configure another one"
-              .formatted(config.bucket(), config.location(), route),
+          "there is no bucket %s (%s, %s): create it, or configure another one%s"
+              .formatted(config.bucket(), config.location(), route, config.endpointAdvice()),
           e);
     }
     return switch (status) {
@@ -359,6 +455,9 @@ public final class S3ObjectStore implements ObjectStore {
     }
     if (open != null) {
       open.close();
+    }
+    if (unchunked != null) {
+      unchunked.close();
     }
   }
 

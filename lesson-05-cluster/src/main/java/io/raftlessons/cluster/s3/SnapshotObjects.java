@@ -12,6 +12,10 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.core.sync.RequestBody;
 
 /**
@@ -22,6 +26,7 @@ final class SnapshotObjects {
   static final String STATE = "state.bin";
   private static final String META = "meta.json";
   private static final int MAX_META_BYTES = 1 << 20;
+  private static final Logger LOG = LoggerFactory.getLogger(SnapshotObjects.class);
 
   private final ObjectStore objects;
   private final String prefix;
@@ -108,11 +113,50 @@ final class SnapshotObjects {
    * Downloads the content of a snapshot, and verifies its size and checksum. If a connection ends
    * early, the download continues where it stopped, as long as it makes progress.
    *
+   * <p>A restore skips a damaged snapshot, so one wrong answer must not decide. The snapshot counts
+   * as damaged only if a second download is wrong too, and no connection has broken in that one.
+   *
    * @throws SnapshotDamagedException if the object's size or checksum differs from the metadata
    * @throws ObjectStoreException if the object does not exist or cannot be read
    */
   void download(String snapshot, SnapshotMeta meta, Target target) throws IOException {
     String key = key(snapshot, STATE);
+    try {
+      downloadOnce(key, meta, target, broken -> {});
+    } catch (SnapshotDamagedException | ObjectStoreException.NotFound first) {
+      LOG.debug("downloading {} again", key, first);
+      AtomicReference<IOException> broken = new AtomicReference<>();
+      try {
+        downloadOnce(key, meta, target, broken::set);
+      } catch (ObjectStoreException.NotFound e) {
+        throw confirmed(key, e);
+      } catch (SnapshotDamagedException e) {
+        if (broken.get() == null) {
+          throw e;
+        }
+        throw new ObjectStoreException.Unavailable(
+            "%s. The store may have continued the download wrongly after this failure: %s"
+                .formatted(Reasons.of(e), Reasons.of(broken.get())),
+            e);
+      }
+    }
+  }
+
+  /** Returns the exception, unless a listing shows that the object exists. */
+  private ObjectStoreException confirmed(String key, ObjectStoreException.NotFound missing)
+      throws ObjectStoreException {
+    return objects.list(key).contains(key)
+        ? new ObjectStoreException.Unavailable(
+            Reasons.of(missing) + ", although the store lists this object", missing)
+        : missing;
+  }
+
+  /**
+   * @param broken receives each failure after which the download continues
+   */
+  private void downloadOnce(
+      String key, SnapshotMeta meta, Target target, Consumer<IOException> broken)
+      throws IOException {
     SnapshotChecksum checksum = new SnapshotChecksum();
     byte[] buffer = new byte[64 << 10];
     long at = 0;
@@ -136,6 +180,7 @@ final class SnapshotObjects {
         }
       } catch (ObjectStoreException.Unavailable e) {
         failure = e;
+        broken.accept(e);
       }
     } while (at < meta.getSize() && fruitless < S3SnapshotOptions.ATTEMPTS);
     if (at < meta.getSize()) {
@@ -191,6 +236,10 @@ final class SnapshotObjects {
         return MetaJson.decode(key, objects.get(key, MAX_META_BYTES).bytes());
       } catch (MetaJson.BrokenException e) {
         reason = key + ": " + Reasons.of(e);
+      } catch (ObjectStoreException.NotFound e) {
+        if (attempt > 0) {
+          throw confirmed(key, e);
+        }
       }
     }
     throw new SnapshotDamagedException(id, reason);

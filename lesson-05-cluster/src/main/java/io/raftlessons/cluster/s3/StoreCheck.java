@@ -2,8 +2,10 @@ package io.raftlessons.cluster.s3;
 
 import io.raftlessons.runtime.Reasons;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -93,20 +95,60 @@ final class StoreCheck {
     passed.accept("it lists objects");
     requireConditionalWrites(objects, prefix);
     passed.accept("it refuses to replace an object (If-None-Match)");
-    String key = prefix + NAME + "-" + Long.toHexString(System.nanoTime());
-    objects.putIfAbsent(key, RequestBody.fromBytes(TEXT));
+    // A proxy may treat objects differently by the ends of their names.
+    String name = prefix + NAME + "-" + Long.toHexString(System.nanoTime()) + "-";
+    String state = name + SnapshotObjects.STATE;
+    String mirror = name + RetainedObjects.LATEST;
     try {
-      if (!Arrays.equals(TEXT, objects.get(key, TEXT.length).bytes())) {
-        throw new IOException(objects + " returns other content than was written");
-      }
-      passed.accept("it returns what was written");
-      if (!objects.list(prefix).contains(key)) {
-        throw new IOException(objects + " does not list an object that was just written");
-      }
-      passed.accept("it lists an object as soon as it is written");
-    } finally {
-      objects.delete(key);
+      testReads(objects, prefix, state, passed);
+      testReplacement(objects, mirror);
+      passed.accept("it replaces an unchanged object (If-Match)");
+    } catch (IOException e) {
+      delete(objects, state);
+      delete(objects, mirror);
+      throw e;
     }
+    new Deletions(objects).deleteAll(List.of(state, mirror));
     passed.accept("it deletes objects");
+  }
+
+  private static void testReads(
+      ObjectStore objects, String prefix, String key, Consumer<String> passed) throws IOException {
+    objects.putIfAbsent(key, RequestBody.fromBytes(TEXT));
+    if (!Arrays.equals(TEXT, objects.get(key, TEXT.length).bytes())) {
+      throw new IOException(objects + " returns other content than was written");
+    }
+    passed.accept("it returns what was written");
+    if (!objects.list(prefix).contains(key)) {
+      throw new IOException(objects + " does not list an object that was just written");
+    }
+    passed.accept("it lists an object as soon as it is written");
+    objects.revision(key);
+    passed.accept("it describes an object (HEAD)");
+    int half = TEXT.length / 2;
+    try (InputStream rest = objects.read(key, half)) {
+      if (!Arrays.equals(
+          Arrays.copyOfRange(TEXT, half, TEXT.length), rest.readNBytes(TEXT.length))) {
+        throw new IOException(objects + " returns the wrong part of an object (Range)");
+      }
+    }
+    passed.accept("a download can continue in the middle of an object (Range)");
+  }
+
+  private static void testReplacement(ObjectStore objects, String key) throws IOException {
+    objects.putIfAbsent(key, RequestBody.fromBytes(TEXT));
+    String etag = objects.get(key, TEXT.length).etag();
+    byte[] next = Arrays.copyOf(TEXT, TEXT.length / 2);
+    try {
+      objects.putIfMatch(key, etag, RequestBody.fromBytes(next));
+    } catch (ObjectStoreException e) {
+      throw new IOException(
+          "it does not replace an object (If-Match), so %s would be outdated: %s"
+              .formatted(RetainedObjects.LATEST, Reasons.of(e)),
+          e);
+    }
+    if (!Arrays.equals(next, objects.get(key, TEXT.length).bytes())) {
+      throw new IOException(objects + " returns the old content of an object that was replaced");
+    }
   }
 }

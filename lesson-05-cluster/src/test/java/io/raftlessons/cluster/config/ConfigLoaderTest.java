@@ -201,7 +201,7 @@ class ConfigLoaderTest {
         "max-staleness, 0ms",
         "max-staleness, 1441m",
         "max-staleness, 5",
-        "worker.snapshots.destination, s3://raft/",
+        "worker.snapshots.destination, s3://raft//",
         "worker.snapshots.destination, s3://r",
         "worker.snapshots.destination, file:///tmp/snapshots",
         "worker.snapshots.destination, ''",
@@ -334,6 +334,8 @@ class ConfigLoaderTest {
     environment.put("RAFT_WORKER__SNAPSHOTS__DESTINATION", "none");
     assertThat(load().snapshotDestination()).isEmpty();
     assertThat(load().embedsS3()).isFalse();
+    environment.put("RAFT_WORKER__SNAPSHOTS__DESTINATION", "s3://raft/prod/");
+    assertThat(load().snapshotDestination().orElseThrow()).hasToString("s3://raft/prod");
     environment.put("RAFT_WORKER__SNAPSHOTS__DESTINATION", "s3://raft");
     assertThat(load().snapshotDestination()).contains(new SnapshotDestination("raft", ""));
   }

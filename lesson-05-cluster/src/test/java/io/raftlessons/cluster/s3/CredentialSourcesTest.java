@@ -1,15 +1,19 @@
 package io.raftlessons.cluster.s3;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.WebIdentityTokenFileCredentialsProvider;
 import software.amazon.awssdk.profiles.ProfileFile;
@@ -46,6 +50,20 @@ class CredentialSourcesTest {
                     .build()
                     .resolveCredentials())
         .hasMessageContaining(directory.toString());
+  }
+
+  @Test
+  void keysInTheSettingsGetTheSessionTokenUnlessItBelongsToOtherKeys() {
+    AwsBasicCredentials keys = AwsBasicCredentials.create("id", "secret");
+    AwsSessionCredentials session = AwsSessionCredentials.create("id", "secret", "token");
+    Map<String, String> variables = new TreeMap<>();
+    assertThat(S3Config.withSessionToken(keys, variables)).isEqualTo(keys);
+    variables.put("AWS_SESSION_TOKEN", "token");
+    assertThat(S3Config.withSessionToken(keys, variables)).isEqualTo(session);
+    variables.put("AWS_ACCESS_KEY_ID", "id");
+    assertThat(S3Config.withSessionToken(keys, variables)).isEqualTo(session);
+    variables.put("AWS_ACCESS_KEY_ID", "other");
+    assertThat(S3Config.withSessionToken(keys, variables)).isEqualTo(keys);
   }
 
   @ParameterizedTest

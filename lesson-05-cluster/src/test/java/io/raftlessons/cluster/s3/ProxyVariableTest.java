@@ -52,7 +52,7 @@ class ProxyVariableTest {
       var keys = Optional.of(AwsBasicCredentials.create("id", "key"));
       S3Config config =
           new S3Config(endpoint, "us-east-1", "bucket", keys, true, S3Config.STALL_TIMEOUT);
-      config.connect().close();
+      config.connect(true).close();
       System.out.println(config.route());
     }
   }

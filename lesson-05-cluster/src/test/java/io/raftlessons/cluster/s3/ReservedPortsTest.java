@@ -100,7 +100,7 @@ class ReservedPortsTest {
   @Tag("slow")
   @Tag("release")
   void requestToS3ReservesTheNodesPorts() throws IOException {
-    try (S3Client client = S3Config.of(config).connect()) {
+    try (S3Client client = S3Config.of(config).connect(true)) {
       client.headBucket(request -> request.bucket("bucket"));
       assertReservedOnlyDuringTheRequest();
     }

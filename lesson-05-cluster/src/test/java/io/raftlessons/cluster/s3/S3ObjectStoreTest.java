@@ -29,6 +29,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.core.sync.RequestBody;
 
@@ -174,6 +176,67 @@ class S3ObjectStoreTest {
     assertThatExceptionOfType(ObjectStoreException.Unavailable.class)
         .isThrownBy(() -> objects.get("key", 100))
         .withMessageContaining("no answer about key from s3://bucket");
+  }
+
+  /** The object is "0123456789". The body "6789" is the right part, in a wrong answer. */
+  @ParameterizedTest
+  @CsvSource({"416,''", "200,0123456789", "200,6789", "206,6789"})
+  void readContinuesAtItsOffsetHoweverTheStoreAnswersARange(int status, String body)
+      throws IOException {
+    serve(
+        request -> {
+          if (request.getRequestHeaders().containsKey("Range")) {
+            answer(request, status, body);
+          } else {
+            request.getResponseHeaders().set("Content-Length", "10");
+            answer(request, 200, "0123456789");
+          }
+        });
+    try (InputStream rest = objects.read("key", 6)) {
+      assertThat(rest).hasContent("6789");
+    }
+  }
+
+  @Test
+  void uploadsAreSignedAsAWholeIfTheStoreRefusesSignedChunks() throws IOException {
+    serve(
+        request -> {
+          String hash = request.getRequestHeaders().getFirst("x-amz-content-sha256");
+          answer(request, hash.startsWith("STREAMING") ? 400 : 200, "");
+        });
+    objects.putIfAbsent("first", text("x"));
+    objects.putIfAbsent("second", text("x"));
+    assertThat(requests).containsExactly("PUT", "PUT", "PUT");
+  }
+
+  @Test
+  void refusalsOfAProxyNameTheirRemedies() {
+    serve(request -> answer(request, request.getRequestMethod().equals("PUT") ? 413 : 403, ""));
+    assertThatExceptionOfType(ObjectStoreException.class)
+        .isThrownBy(() -> objects.putIfAbsent("key", text("x")))
+        .withMessageContaining("limits the size of a request");
+    assertThatExceptionOfType(ObjectStoreException.class)
+        .isThrownBy(() -> objects.revision("key"))
+        .withMessageContaining("turns HEAD into GET");
+  }
+
+  @Test
+  void failureSaysThatTheEndpointEndsWithTheBucket() {
+    serve(request -> answer(request, 404, ""));
+    URI endpoint = URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/bucket");
+    try (S3ObjectStore twice =
+        new S3ObjectStore(
+            new S3Config(
+                endpoint,
+                "us-east-1",
+                "bucket",
+                Optional.of(USER),
+                false,
+                S3Config.STALL_TIMEOUT))) {
+      assertThatExceptionOfType(ObjectStoreException.class)
+          .isThrownBy(() -> twice.list(""))
+          .withMessageContaining("aws-endpoint-url without the bucket");
+    }
   }
 
   @Test

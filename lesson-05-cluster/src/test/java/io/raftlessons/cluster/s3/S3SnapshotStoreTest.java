@@ -15,6 +15,10 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.raftlessons.cluster.archive.Archive;
 import io.raftlessons.cluster.archive.Coverage;
 import io.raftlessons.cluster.archive.SnapshotsLostException;
+import io.raftlessons.membership.Configurations;
+import io.raftlessons.membership.MembershipNode;
+import io.raftlessons.replication.InmemLogStore;
+import io.raftlessons.runtime.InmemStableStore;
 import io.raftlessons.runtime.UnknownFormatException;
 import io.raftlessons.snapshots.SnapshotDamagedException;
 import io.raftlessons.snapshots.SnapshotSource;
@@ -290,6 +294,24 @@ class S3SnapshotStoreTest {
       assertThat(oldest.stream()).hasBinaryContent(content(30, 1));
     }
     assertThatIOException().isThrownBy(store::list).withMessageContaining("A restore has taken");
+  }
+
+  @Test
+  void snapshotsFromBeforeARecoveryStayAndLaterOnesDoNot() throws IOException {
+    publish(store, meta(10), content(30, 1));
+    publish(store, meta(20), content(30, 2));
+    InmemStableStore stable = new InmemStableStore();
+    InmemLogStore log = new InmemLogStore();
+    MembershipNode.bootstrapCluster(stable, log, Configurations.ofVoters(List.of("a", "b", "c")));
+    MembershipNode.recoverCluster(stable, log, Configurations.ofVoters(List.of("a")));
+    long term = stable.load().getCurrentTerm();
+    for (int index = 30; index <= 60; index += 10) {
+      publish(store, meta(index).toBuilder().setTerm(term + index).build(), content(30, index));
+    }
+
+    assertThat(store.ofFormerOwners()).extracting(StoredSnapshot::index).containsExactly(20L, 10L);
+    assertThat(read(store, "3-20-5")).isEqualTo(content(30, 2));
+    assertThat(objects.all().keySet()).filteredOn(key -> key.endsWith("state.bin")).hasSize(4);
   }
 
   /** A snapshot that is not in the list could be deleted at any moment. */
