@@ -41,10 +41,16 @@ final class Bootstrap {
   static void bootstrap(StableStore stable, LogStore log, Configuration configuration)
       throws IOException {
     requireValid(configuration);
-    if (hasExistingState(stable, log)) {
+    HardState state = stable.load();
+    if (hasExistingState(state, log)) {
       throw new IllegalStateException(
           "this server already has a state: bootstrap only servers that have never run, and use the"
               + " same configuration for all servers of a group");
+    }
+    // An import (lesson 4) first saves a group id without a lower half.
+    if (state.getGroup() != 0 && (int) state.getGroup() == 0) {
+      throw new IllegalStateException(
+          "the import of a backup has not finished: repeat the import, or bootstrap new stores");
     }
     log.write(
         FIRST_INDEX, List.of(entry(FIRST_INDEX, TERM, Configurations.fromTheStart(configuration))));
@@ -53,7 +59,10 @@ final class Bootstrap {
 
   /** Returns whether the server has ever been part of a group. */
   static boolean hasExistingState(StableStore stable, LogStore log) throws IOException {
-    HardState state = stable.load();
+    return hasExistingState(stable.load(), log);
+  }
+
+  private static boolean hasExistingState(HardState state, LogStore log) throws IOException {
     return log.lastIndex() > 0 || state.getCurrentTerm() > TERM || !state.getVotedFor().isEmpty();
   }
 
@@ -178,11 +187,19 @@ final class Bootstrap {
    */
   static HardState beginLife(StableStore stable, LogStore log, RandomGenerator random)
       throws IOException {
+    return beginLife(stable, log, random, HardState.getDefaultInstance());
+  }
+
+  /** Works like the other {@code beginLife}, and saves the fields that {@code owner} sets too. */
+  static HardState beginLife(
+      StableStore stable, LogStore log, RandomGenerator random, HardState owner)
+      throws IOException {
     HardState state = stable.load();
     if (!state.getRefused().isEmpty()) {
       throw new IOException(RefusalAdvice.updated(state.getRefused()));
     }
-    HardState.Builder next = state.toBuilder().setLife(StartId.next(state.getLife(), random));
+    HardState.Builder next =
+        state.toBuilder().mergeFrom(owner).setLife(StartId.next(state.getLife(), random));
     while (next.getStorage() == 0) {
       next.setStorage(random.nextLong());
     }

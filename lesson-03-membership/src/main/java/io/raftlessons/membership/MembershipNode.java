@@ -143,6 +143,13 @@ public final class MembershipNode extends AbstractMembershipNode {
     return Bootstrap.beginLife(stable, logStore, random);
   }
 
+  /** Works like the other {@code beginLife}, and saves the fields that {@code owner} sets too. */
+  public static HardState beginLife(
+      StableStore stable, LogStore logStore, RandomGenerator random, HardState owner)
+      throws IOException {
+    return Bootstrap.beginLife(stable, logStore, random, owner);
+  }
+
   /**
    * Returns whether the stores contain anything that a server must not forget. This method may
    * block.

@@ -1,6 +1,5 @@
 package io.raftlessons.snapshots;
 
-import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -14,7 +13,7 @@ final class OwnedResources {
   private final String serverId;
 
   /** The newest resource is the first, because it may use the older ones until it is closed. */
-  private final Deque<Closeable> resources = new ArrayDeque<>();
+  private final Deque<AutoCloseable> resources = new ArrayDeque<>();
 
   private final AtomicBoolean closing = new AtomicBoolean();
   private final CompletableFuture<@Nullable Void> closed = new CompletableFuture<>();
@@ -23,9 +22,15 @@ final class OwnedResources {
     this.serverId = serverId;
   }
 
-  /** Adds a resource. Call this method before the server is visible to other threads. */
-  void add(Closeable resource) {
-    resources.addFirst(resource);
+  /**
+   * Adds a resource, unless it was added before. Call this method before the server is visible to
+   * other threads.
+   */
+  @SuppressWarnings("ReferenceEquality") // Equal stores, such as two records, are both open.
+  void add(AutoCloseable resource) {
+    if (resources.stream().noneMatch(other -> other == resource)) {
+      resources.addFirst(resource);
+    }
   }
 
   /** Closes all resources after a failed start, and adds their exceptions to that failure. */
@@ -59,7 +64,7 @@ final class OwnedResources {
   /** Returns the first failure, with all later ones as suppressed exceptions; null if none. */
   private @Nullable Throwable closeAll(@Nullable Throwable earlier) {
     Throwable first = earlier;
-    for (Closeable resource : resources) {
+    for (AutoCloseable resource : resources) {
       try {
         resource.close();
       } catch (Throwable e) {

@@ -9,7 +9,6 @@ import io.raftlessons.runtime.Address;
 import io.raftlessons.runtime.Host;
 import io.raftlessons.runtime.InmemTransport;
 import io.raftlessons.runtime.NetworkTransport;
-import io.raftlessons.runtime.RealDisk;
 import io.raftlessons.runtime.RealHost;
 import io.raftlessons.runtime.TcpOptions;
 import io.raftlessons.runtime.TcpTransport;
@@ -31,8 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts a server that keeps its data in one directory. The server owns its stores, its transport
- * and its threads, and {@link Raft#close} or {@link Raft#shutdown} ends them all. Not thread-safe.
+ * Starts a server that keeps its data in one directory, or in the stores of a {@link
+ * StoreProvider}. The server owns its stores, its transport and its threads, and {@link Raft#close}
+ * or {@link Raft#shutdown} ends them all. Not thread-safe.
  *
  * <p>Each of three servers runs this code at each start, with its own id, address and directory:
  *
@@ -54,9 +54,14 @@ import org.slf4j.LoggerFactory;
 public final class RaftBuilder {
   private static final Logger LOG = LoggerFactory.getLogger(RaftBuilder.class);
 
+  /** Opens the stores of the server, and adds them to the resources that end with the server. */
+  private interface Storage {
+    Stores open(OwnedResources owned) throws IOException;
+  }
+
   /** Gives the open stores their first state, if they need one, before the server starts. */
   private interface Preparation {
-    void of(ServerDirectory stores, String ownAddress) throws IOException;
+    void of(Stores stores, String ownAddress) throws IOException;
   }
 
   private final Raft.Setup setup;
@@ -214,7 +219,24 @@ public final class RaftBuilder {
    *     advertised address
    */
   public Raft open(Path directory, StateMachine machine) throws IOException {
-    Raft raft = open(directory, machine, this::bootstrapIfNew);
+    return open(in(directory), machine);
+  }
+
+  /** Works like {@link #open(Path, StateMachine)}, with the program's own stores. */
+  public Raft open(StoreProvider stores, StateMachine machine) throws IOException {
+    return open(in(stores), machine);
+  }
+
+  private Storage in(Path directory) {
+    return owned -> ServerDirectory.open(directory, setup.config(), owned);
+  }
+
+  private Storage in(StoreProvider stores) {
+    return owned -> Stores.open(stores, setup.config(), owned);
+  }
+
+  private Raft open(Storage storage, StateMachine machine) throws IOException {
+    Raft raft = open(storage, machine, this::bootstrapIfNew);
     if (first != null) {
       warnOfNonmembers(first.apply(id), raft.getConfiguration().latest());
     }
@@ -226,8 +248,8 @@ public final class RaftBuilder {
     List<String> others = idsOf(listed).stream().filter(other -> !members.contains(other)).toList();
     if (!others.isEmpty()) {
       LOG.warn(
-          "the bootstrap of {} lists {}, but its directory has a group with the members {}, which a"
-              + " bootstrap does not change. Keep this directory. Start a new server with a new"
+          "the bootstrap of {} lists {}, but its stored group has the members {}, which a"
+              + " bootstrap does not change. Keep this data. Start a new server with a new"
               + " directory and without a bootstrap, and call addVoter on the leader."
               + " Once the members change, start all servers without a bootstrap",
           id,
@@ -236,8 +258,8 @@ public final class RaftBuilder {
     }
   }
 
-  private void bootstrapIfNew(ServerDirectory stores, String ownAddress) throws IOException {
-    BackupImport.requireNoneUnfinished(stores);
+  private void bootstrapIfNew(Stores stores, String ownAddress) throws IOException {
+    BackupImport.requireNoneUnfinished(stores, stores.stable().load());
     if (first == null) {
       return;
     }
@@ -245,8 +267,7 @@ public final class RaftBuilder {
     if (!stores.hasState()) {
       Raft.bootstrapCluster(stores.stable(), stores.log(), stores.snapshots(), founders);
     } else if (isOnlyVoter(founders)) {
-      requireNoOtherMember(
-          new Stores(stores.log(), stores.stable(), stores.snapshots()).latestConfiguration());
+      requireNoOtherMember(stores.latestConfiguration());
     }
   }
 
@@ -300,11 +321,27 @@ public final class RaftBuilder {
   public Raft openFromBackup(
       Path directory, StateMachine machine, SnapshotMeta meta, InputStream content)
       throws IOException {
+    return openFromBackup(in(directory), machine, meta, content);
+  }
+
+  /**
+   * Works like {@link #openFromBackup(Path, StateMachine, SnapshotMeta, InputStream)}, with the
+   * program's own stores.
+   */
+  public Raft openFromBackup(
+      StoreProvider stores, StateMachine machine, SnapshotMeta meta, InputStream content)
+      throws IOException {
+    return openFromBackup(in(stores), machine, meta, content);
+  }
+
+  private Raft openFromBackup(
+      Storage storage, StateMachine machine, SnapshotMeta meta, InputStream content)
+      throws IOException {
     BackupImport backup =
         new BackupImport(
             Objects.requireNonNull(meta, "meta"), Objects.requireNonNull(content, "content"));
     return open(
-        directory,
+        storage,
         machine,
         (stores, ownAddress) -> {
           Configuration members = first == null ? alone(ownAddress) : first.apply(ownAddress);
@@ -334,22 +371,35 @@ public final class RaftBuilder {
   public void recover(Path directory, Configuration survivors) throws IOException {
     requireMember(survivors);
     ServerDirectory.requireExisting(directory);
+    recover(in(directory), directory.toAbsolutePath().toString(), survivors);
+  }
+
+  /** Works like {@link #recover(Path, Configuration)}, with the program's own stores. */
+  public void recover(StoreProvider stores, Configuration survivors) throws IOException {
+    requireMember(survivors);
+    recover(in(stores), "the StoreProvider of " + id, survivors);
+  }
+
+  /**
+   * @param place names the stores in an error
+   */
+  private void recover(Storage storage, String place, Configuration survivors) throws IOException {
     OwnedResources owned = new OwnedResources(id);
     try {
-      ServerDirectory stores = ServerDirectory.open(new RealDisk(directory), setup.config(), owned);
+      Stores stores = storage.open(owned);
       // A wiped server that has only voted has a term, but no data.
       if (stores.log().lastIndex() == 0
           && stores.snapshots().list().isEmpty()
           && stores.snapshots().damaged().isEmpty()) {
         throw new IOException(
-            directory.toAbsolutePath()
+            place
                 + " has neither a log nor a snapshot, so there is nothing to recover. Check the"
-                + " path. If "
+                + " path or the URL. If "
                 + id
                 + " has lost its data, leave it out of the recovery, and add it afterwards");
       }
       requireNoRepeat(stores.stable().load(), survivors);
-      Raft.recoverCluster(stores.stable(), stores.log(), stores.snapshots(), survivors);
+      stores.recover(survivors);
       LOG.info(
           "{} is recovered with the members {}, and keeps its entries up to index {}",
           id,
@@ -402,11 +452,11 @@ public final class RaftBuilder {
     return configuration.getServersList().stream().map(Server::getId).toList();
   }
 
-  private Raft open(Path directory, StateMachine machine, Preparation preparation)
+  private Raft open(Storage storage, StateMachine machine, Preparation preparation)
       throws IOException {
     OwnedResources owned = new OwnedResources(id);
     try {
-      Raft raft = open(directory, machine, preparation, owned);
+      Raft raft = open(storage, machine, preparation, owned);
       raft.own(owned);
       return raft;
     } catch (Throwable e) {
@@ -417,20 +467,18 @@ public final class RaftBuilder {
 
   @SuppressWarnings("deprecation") // The direct mode must keep working.
   private Raft open(
-      Path directory, StateMachine machine, Preparation preparation, OwnedResources owned)
+      Storage storage, StateMachine machine, Preparation preparation, OwnedResources owned)
       throws IOException {
     Transport transport = transports.get();
     owned.add(transport::close);
     MachineClaim claim = new MachineClaim(machine);
     owned.add(claim);
-    ServerDirectory stores = ServerDirectory.open(new RealDisk(directory), setup.config(), owned);
+    Stores stores = storage.open(owned);
     String address = start(transport); // first, so that no group begins with an unusable address
     preparation.of(stores, address);
     RealHost host = direct ? RealHost.direct(id, transport) : new RealHost(id, transport);
     owned.add(host::close);
-    RaftWiring wiring =
-        new RaftWiring(
-            setup, stores.log(), stores.stable(), stores.snapshots(), hostWrapper.apply(host));
+    RaftWiring wiring = new RaftWiring(setup, stores, hostWrapper.apply(host));
     Raft raft = wiring.start(machine);
     claim.keepIf(wiring::hasUsedMachine);
     return raft;

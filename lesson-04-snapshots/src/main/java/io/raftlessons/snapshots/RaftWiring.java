@@ -69,12 +69,11 @@ final class RaftWiring {
   /** The cursor of the state machine; null until {@link #start} has read the stores. */
   private @Nullable MachineCursor startedCursor;
 
-  RaftWiring(
-      Raft.Setup given, LogStore logStore, StableStore stable, SnapshotStore snapshots, Host host) {
+  RaftWiring(Raft.Setup given, Stores stores, Host host) {
     this.given = given;
-    this.logStore = logStore;
-    this.stable = stable;
-    this.snapshots = snapshots;
+    logStore = stores.log();
+    stable = stores.stable();
+    snapshots = stores.snapshots();
     this.host = host;
     setup = withoutSnapshots(given).fitTo(host.transport(), logStore);
     snapshotConfig = given.snapshotConfig().fitTo(host.transport());
@@ -99,12 +98,19 @@ final class RaftWiring {
 
   /** Gives the state machine the newest snapshot, and reads the term, the vote and the log. */
   private Loaded loadStores(StateMachine machine) throws IOException {
+    Stores stores = new Stores(logStore, stable, snapshots);
+    HardState found = stable.load();
+    StoreIdentity.require(stores, found, given.config());
+    BackupImport.requireNoneUnfinished(stores, found);
     MachineCursor cursor = MachineCursor.open(machine, stable, host.random());
     Restart restart = Restart.from(snapshots, cursor);
     restart.align(logStore);
     cursor.requireComplete();
-    restart.enterTerm(stable);
-    HardState life = MembershipNode.beginLife(stable, logStore, host.random());
+    if (restart.start().term() > found.getCurrentTerm()) {
+      restart.enterTerm(stable);
+    }
+    HardState life =
+        MembershipNode.beginLife(stable, logStore, host.random(), StoreIdentity.of(given.config()));
     ConfigurationHistory history = new ConfigurationHistory(life);
     restart.loadInto(history);
     Stored stored =

@@ -6,32 +6,57 @@ import io.raftlessons.replication.SegmentedLogStore;
 import io.raftlessons.runtime.DataDirectory;
 import io.raftlessons.runtime.Disk;
 import io.raftlessons.runtime.FileStableStore;
+import io.raftlessons.runtime.RealDisk;
 import io.raftlessons.runtime.StableStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The open stores in the directory of a server that a {@link RaftBuilder} starts. */
-record ServerDirectory(Disk disk, LogStore log, StableStore stable, SnapshotStore snapshots) {
+/** Provides the stores in the directory of a server that a {@link RaftBuilder} starts. */
+final class ServerDirectory implements StoreProvider {
   private static final String LOG_DIRECTORY = "log";
   private static final String STATE_DIRECTORY = "state";
+
+  /** The file with which versions up to 0.19 have marked an unfinished import. */
+  private static final String IMPORT_MARK = "unfinished-import";
+
+  private final Disk disk;
+
+  private ServerDirectory(Disk disk) {
+    this.disk = disk;
+  }
 
   /**
    * Locks the directory and opens its stores. Creates the stores if they are missing.
    *
    * @param owned receives everything that must be closed
    */
-  static ServerDirectory open(Disk disk, RaftConfig config, OwnedResources owned)
-      throws IOException {
+  static Stores open(Path directory, RaftConfig config, OwnedResources owned) throws IOException {
+    Disk disk = new RealDisk(directory);
     owned.add(DataDirectory.open(disk, "", config.cluster(), config.localId()));
-    var log = SegmentedLogStore.open(disk, SegmentedLogStore.Options.defaults(LOG_DIRECTORY));
-    owned.add(log::close);
-    var stable = new FileStableStore(disk, STATE_DIRECTORY);
-    owned.add(stable::close);
-    var snapshots =
-        FileSnapshotStore.open(
-            disk, System::currentTimeMillis, FileSnapshotStore.Options.defaults(STATE_DIRECTORY));
-    return new ServerDirectory(disk, log, stable, snapshots);
+    Stores stores = Stores.open(new ServerDirectory(disk), config, owned);
+    if (disk.exists(IMPORT_MARK)) {
+      BackupImport.markUnfinished(stores);
+      disk.delete(IMPORT_MARK);
+      disk.syncDirectory("");
+    }
+    return stores;
+  }
+
+  @Override
+  public LogStore openLogStore() throws IOException {
+    return SegmentedLogStore.open(disk, SegmentedLogStore.Options.defaults(LOG_DIRECTORY));
+  }
+
+  @Override
+  public StableStore openStableStore() throws IOException {
+    return new FileStableStore(disk, STATE_DIRECTORY);
+  }
+
+  @Override
+  public SnapshotStore openSnapshotStore() throws IOException {
+    return FileSnapshotStore.open(
+        disk, System::currentTimeMillis, FileSnapshotStore.Options.defaults(STATE_DIRECTORY));
   }
 
   /** Refuses a path at which {@link #open} would create stores. Changes nothing. */
@@ -47,9 +72,5 @@ record ServerDirectory(Disk disk, LogStore log, StableStore stable, SnapshotStor
                 + ". Nothing was changed. Pass the directory that this server passes to open");
       }
     }
-  }
-
-  boolean hasState() throws IOException {
-    return Raft.hasExistingState(stable, log, snapshots);
   }
 }

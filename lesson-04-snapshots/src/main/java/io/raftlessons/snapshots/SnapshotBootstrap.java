@@ -5,15 +5,16 @@ import io.raftlessons.membership.MembershipNode;
 import io.raftlessons.replication.LogStore;
 import io.raftlessons.runtime.StableStore;
 import io.raftlessons.wire.Configuration;
-import io.raftlessons.wire.HardState;
 import io.raftlessons.wire.SnapshotMeta;
 import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
 import java.util.zip.CRC32;
 
 /**
  * Starts a new group with the state of another group, which is taken from a snapshot. In contrast,
  * {@link MembershipNode#bootstrapCluster} starts a group with an empty state. This class is for
- * programs that open their own stores. Other programs call {@link RaftBuilder#openFromBackup}.
+ * programs that call {@link Raft#create}. Other programs call {@link RaftBuilder#openFromBackup}.
  *
  * <p>The log of the new group continues after the index of the snapshot, in later terms. Apart from
  * that, the groups have nothing in common. The new group does not contain anything that the old one
@@ -36,9 +37,11 @@ public final class SnapshotBootstrap {
   /**
    * Gives a server that has never run its snapshot and its first configuration, before it starts.
    * Do this for every voter with the same snapshot and configuration. This method may block. If it
-   * fails or the process crashes, start again with empty stores.
+   * fails or the process crashes, call it again unless {@link Raft#hasExistingState} is true. No
+   * server starts on stores with an unfinished import.
    *
    * @param from the snapshot. Its index, term, time and content are used, but not its configuration
+   * @throws IOException also if the content does not have the size and checksum in the meta
    * @throws IllegalArgumentException if the configuration is invalid; the message gives the reason
    * @throws IllegalStateException if the server already has a state
    * @return the meta of the snapshot from which the server will start
@@ -50,19 +53,15 @@ public final class SnapshotBootstrap {
       Configuration first,
       SnapshotSource from)
       throws IOException {
-    SnapshotMeta meta = firstSnapshot(from.meta(), first);
-    if (Raft.hasExistingState(stable, log, snapshots)) {
+    Stores stores = Stores.checked(log, stable, snapshots);
+    if (stores.hasState()) {
       throw new IllegalStateException(
           "this server already has a state: start a group only on servers that have never run");
     }
-    // Save the term first: a snapshot must not have a higher term than its server.
-    stable.save(
-        HardState.newBuilder().setCurrentTerm(meta.getTerm()).setGroup(groupId(meta)).build());
-    SnapshotMeta begun = meta.toBuilder().clearSize().clearChecksum().build();
-    try (SnapshotSink sink = snapshots.create(begun)) {
-      from.stream().transferTo(sink);
-      return sink.publish();
-    }
+    SnapshotMeta stored = new BackupImport(from.meta(), from.stream()).intoEmpty(stores, first);
+    // A term counts as state, so a refused backup could not be repeated if the term came first.
+    new Restart(Optional.of(stored), List.of()).enterTerm(stores.stable());
+    return stored;
   }
 
   /**

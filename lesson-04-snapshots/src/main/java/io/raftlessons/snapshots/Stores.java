@@ -1,8 +1,14 @@
 package io.raftlessons.snapshots;
 
+import static java.util.Objects.requireNonNull;
+
+import io.raftlessons.core.RaftConfig;
 import io.raftlessons.membership.ConfigurationHistory;
+import io.raftlessons.membership.MembershipNode;
 import io.raftlessons.replication.CommandRun;
+import io.raftlessons.replication.LogReads;
 import io.raftlessons.replication.LogStore;
+import io.raftlessons.runtime.FileStableStore;
 import io.raftlessons.runtime.StableStore;
 import io.raftlessons.wire.Configuration;
 import io.raftlessons.wire.Entry;
@@ -14,8 +20,44 @@ import java.util.Optional;
 record Stores(LogStore log, StableStore stable, SnapshotStore snapshots) {
   private static final long READ_BYTES = 1 << 20;
 
+  /**
+   * Opens the stores of a server, and refuses those of another server or cluster.
+   *
+   * @param owned receives everything that must be closed
+   */
+  static Stores open(StoreProvider provider, RaftConfig config, OwnedResources owned)
+      throws IOException {
+    LogStore log = requireNonNull(provider.openLogStore(), "openLogStore returned null");
+    owned.add(log);
+    StableStore stable =
+        requireNonNull(provider.openStableStore(), "openStableStore returned null");
+    owned.add(stable);
+    SnapshotStore snapshots =
+        requireNonNull(provider.openSnapshotStore(), "openSnapshotStore returned null");
+    if (snapshots instanceof AutoCloseable closeable) {
+      owned.add(closeable);
+    }
+    Stores stores = checked(log, stable, snapshots);
+    StoreIdentity.require(stores, stable.load(), config);
+    return stores;
+  }
+
+  /** Returns the stores with a {@link CheckedStableStore}, unless the stable store is our own. */
+  static Stores checked(LogStore log, StableStore stable, SnapshotStore snapshots) {
+    boolean isOurs = stable instanceof FileStableStore;
+    return new Stores(log, isOurs ? stable : new CheckedStableStore(stable), snapshots);
+  }
+
   boolean hasState() throws IOException {
     return Raft.hasExistingState(stable, log, snapshots);
+  }
+
+  /** Appends the configuration of a recovery; see {@link Raft#recoverCluster}. */
+  void recover(Configuration configuration) throws IOException {
+    Restart restart = Restart.newest(snapshots);
+    restart.align(log);
+    restart.enterTerm(stable);
+    MembershipNode.recoverCluster(stable, log, restart.start(), configuration);
   }
 
   /**
@@ -30,21 +72,14 @@ record Stores(LogStore log, StableStore stable, SnapshotStore snapshots) {
     long next = Math.max(log.firstIndex(), start.start().index() + 1);
     while (next <= log.lastIndex()) {
       Optional<CommandRun> commands = log.commandRunAt(next);
-      next = 1 + (commands.isPresent() ? commands.get().lastIndex() : load(next, history));
+      if (commands.isPresent()) {
+        next = commands.get().lastIndex() + 1;
+      } else {
+        List<Entry> entries = LogReads.read(log, next, READ_BYTES);
+        entries.forEach(history::load);
+        next += entries.size();
+      }
     }
     return history.latest();
-  }
-
-  /** Passes some entries to the history, and returns the index of the last one. */
-  private long load(long from, ConfigurationHistory history) throws IOException {
-    List<Entry> entries = log.read(from, READ_BYTES);
-    if (entries.isEmpty()) {
-      throw new IOException(
-          "the LogStore has returned no entry for index "
-              + from
-              + ". Its read must return at least one entry, or throw");
-    }
-    entries.forEach(history::load);
-    return from + entries.size() - 1;
   }
 }

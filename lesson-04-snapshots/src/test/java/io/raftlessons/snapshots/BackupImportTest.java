@@ -35,11 +35,10 @@ class BackupImportTest {
     }
 
     /** Opens the stores in a new process. An import writes no log. */
-    ServerDirectory open() throws IOException {
+    Stores open() throws IOException {
       disk.releaseLocks();
       var inSmallWrites = new FileSnapshotStore.Options("state", 2, 4, 4);
-      return new ServerDirectory(
-          disk,
+      return new Stores(
           new InmemLogStore(),
           new FileStableStore(disk, "state"),
           FileSnapshotStore.open(disk, () -> 1, inSmallWrites));
@@ -47,7 +46,7 @@ class BackupImportTest {
 
     /** Returns whether the import makes so many calls to the disk that it crashes. */
     boolean crashesInImport(int calls, CrashPoint point, CrashMode mode) throws IOException {
-      ServerDirectory directory = open();
+      Stores directory = open();
       disk.crashAt(disk.operations() + calls, point);
       try {
         importInto(directory, CONTENT);
@@ -70,13 +69,13 @@ class BackupImportTest {
         .build();
   }
 
-  private static void importInto(ServerDirectory directory, byte[] content) throws IOException {
+  private static void importInto(Stores directory, byte[] content) throws IOException {
     new BackupImport(metaOf(content, 100), new ByteArrayInputStream(content))
         .into(directory, FIRST);
   }
 
-  private static void assertHasWholeBackup(ServerDirectory directory) throws IOException {
-    BackupImport.requireNoneUnfinished(directory);
+  private static void assertHasWholeBackup(Stores directory) throws IOException {
+    BackupImport.requireNoneUnfinished(directory, directory.stable().load());
     List<SnapshotMeta> snapshots = directory.snapshots().list();
     assertThat(snapshots).hasSize(1);
     assertThat(directory.stable().load().getGroup())
@@ -112,10 +111,11 @@ class BackupImportTest {
       Machine machine = new Machine(1);
       assertThat(machine.crashesInImport(18, CrashPoint.values()[0], mode)).isTrue();
 
-      ServerDirectory directory = machine.open();
+      Stores directory = machine.open();
 
       assertThat(directory.hasState()).isFalse();
-      assertThatThrownBy(() -> BackupImport.requireNoneUnfinished(directory))
+      assertThatThrownBy(
+              () -> BackupImport.requireNoneUnfinished(directory, directory.stable().load()))
           .hasMessageContaining("has not finished");
     }
   }

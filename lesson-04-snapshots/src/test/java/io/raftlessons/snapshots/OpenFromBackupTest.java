@@ -168,6 +168,21 @@ class OpenFromBackupTest {
   }
 
   @Test
+  void importThatVersion019HasLeftUnfinishedBlocksEachOpen() throws IOException {
+    Files.createDirectories(group.directory("s1"));
+    Files.createFile(group.directory("s1").resolve("unfinished-import"));
+    for (int start = 0; start < 2; start++) {
+      assertThatThrownBy(() -> group.create("s1")).hasMessageContaining("has not finished");
+    }
+
+    group.start("s1", from(META, SEVEN));
+    group.stop("s1");
+
+    group.start("s1");
+    assertThat(group.count("s1")).isEqualTo(7);
+  }
+
+  @Test
   void directoryOfGroupThatHasRunIsRefusedAndKeepsItsWrites() throws IOException {
     group.start("s1", from(META, SEVEN));
     group.write(1);

@@ -1,5 +1,6 @@
 package io.raftlessons.snapshots;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -7,7 +8,10 @@ import io.raftlessons.core.CoreFixture;
 import io.raftlessons.membership.Configurations;
 import io.raftlessons.wire.Configuration;
 import io.raftlessons.wire.SnapshotMeta;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -106,6 +110,47 @@ class SnapshotBootstrapTest {
     ManualCluster.Stores once = new ManualCluster.Stores();
     bootstrap(once, FIRST);
     assertThatThrownBy(() -> bootstrap(once, FIRST)).hasMessageContaining("already has a state");
+  }
+
+  private SnapshotSource sourceWith(byte[] content) {
+    return new SnapshotSource() {
+      @Override
+      public SnapshotMeta meta() {
+        return meta;
+      }
+
+      @Override
+      public InputStream stream() {
+        return new ByteArrayInputStream(content);
+      }
+
+      @Override
+      public void close() {}
+    };
+  }
+
+  @Test
+  void damagedBackupStartsNoServerAndCanBeReplaced() throws IOException {
+    byte[] whole = old.text(old.leader().id()).getBytes(UTF_8);
+    byte[] flipped = whole.clone();
+    flipped[4] ^= 1;
+    ManualCluster group = ManualCluster.empty();
+    ManualCluster.Stores own = group.stores("s1");
+
+    for (byte[] damaged :
+        List.of(new byte[0], Arrays.copyOf(whole, 9), Arrays.copyOf(whole, 999), flipped)) {
+      SnapshotSource from = sourceWith(damaged);
+      assertThatThrownBy(
+              () -> SnapshotBootstrap.bootstrap(own.stable, own.log, own.snapshots, FIRST, from))
+          .hasMessageContaining("does not match its meta");
+    }
+    assertThatThrownBy(() -> Raft.bootstrapCluster(own.stable, own.log, own.snapshots, FIRST))
+        .hasMessageContaining("has not finished");
+    assertThatThrownBy(() -> group.start("s1")).hasMessageContaining("has not finished");
+
+    SnapshotBootstrap.bootstrap(own.stable, own.log, own.snapshots, FIRST, sourceWith(whole));
+    group.start("s1");
+    assertThat(group.text("s1")).endsWith("command 20\n");
   }
 
   @Test

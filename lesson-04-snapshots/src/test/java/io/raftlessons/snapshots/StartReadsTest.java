@@ -84,7 +84,8 @@ class StartReadsTest {
     try (LogStore log = open()) {
       MembershipNode.bootstrapCluster(stable, log, Configurations.ofVoters(List.of("s1")));
     }
-    stable.save(HardState.newBuilder().setCurrentTerm(2).setStorage(DIRECTORY_ID).build());
+    stable.save(
+        HardState.newBuilder().setCurrentTerm(2).setStorage(DIRECTORY_ID).setServer("s1").build());
     write(2, entry -> entry);
   }
 

@@ -28,10 +28,10 @@ final class StartUpRun {
     static final Backup OF_RECOVERED_GROUP = new Backup("backup\n", 6, (1L << 33) + 3);
     static final Backup WITHOUT_INDEX = new Backup("backup\n", 0, 0);
 
-    void importInto(ServerDirectory directory, Configuration first) throws IOException {
+    void importInto(Stores stores, Configuration first) throws IOException {
       byte[] content = text.getBytes(UTF_8);
       SnapshotMeta meta = BackupImportTest.metaOf(content, index).toBuilder().setTerm(term).build();
-      new BackupImport(meta, new ByteArrayInputStream(content)).into(directory, first);
+      new BackupImport(meta, new ByteArrayInputStream(content)).into(stores, first);
     }
   }
 
@@ -86,7 +86,7 @@ final class StartUpRun {
   private void open(SimHost host, StepObserver observer) throws IOException {
     String id = host.id();
     ManualCluster.Stores own = stores.get(id);
-    prepare(id, new ServerDirectory(host.disk(), own.log, own.stable, own.snapshots));
+    prepare(id, new Stores(own.log, own.stable, own.snapshots));
     RaftConfig config =
         RaftConfig.builder(id)
             .electionTimeout(Duration.ofMillis(500))
@@ -99,7 +99,7 @@ final class StartUpRun {
     rafts.put(id, Raft.create(setup, machines.get(id), own.log, own.stable, own.snapshots, host));
   }
 
-  private void prepare(String id, ServerDirectory own) throws IOException {
+  private void prepare(String id, Stores own) throws IOException {
     Way way = ways.get(id);
     Configuration members =
         switch (way) {

@@ -4,9 +4,13 @@ import io.raftlessons.wire.HardState;
 import java.io.IOException;
 
 /**
- * Stores a server's currentTerm and votedFor (Figure 2, persistent state). HashiCorp's StableStore
- * writes three keys one after the other. Here the state is one record, so a crash never leaves a
- * term with the vote of another term.
+ * Stores a server's {@link HardState}: currentTerm and votedFor (Figure 2, persistent state), and
+ * the fields that identify its disk and its group. <b>A store must keep every field,</b> also those
+ * of later versions, so save the bytes of {@code toByteArray()}. A server of lesson 4 stops if its
+ * store drops a field.
+ *
+ * <p>HashiCorp's StableStore writes three keys one after the other. Here the state is one record,
+ * so a crash never leaves a term with the vote of another term.
  *
  * <p>All methods block. Only the I/O loop may use a store.
  */
