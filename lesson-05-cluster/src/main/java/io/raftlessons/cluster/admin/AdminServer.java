@@ -246,7 +246,7 @@ public final class AdminServer implements AutoCloseable {
         throw new HttpResponseException(400, "details_after must be the number of an event");
       }
       ObjectNode health = JSON.valueToTree(node.health());
-      body.setAll(health.without(List.of("status", "last_snapshot_index")));
+      body.setAll(health.without("last_snapshot_index"));
       body.set("requests", JSON.valueToTree(metrics.requests()));
       history.sample();
       body.put("started_ms", history.startedMillis());

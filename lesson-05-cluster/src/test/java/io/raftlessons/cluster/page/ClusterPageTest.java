@@ -82,6 +82,13 @@ class ClusterPageTest {
   }
 
   @Test
+  void stateHasTheProblemsThatDoctorFindsInTheHealthOfTheNodes() throws Exception {
+    nodes.status = "the ingress hangs";
+    JsonNode problems = firstState(events(withToken("/events"))).path("problems");
+    assertThat(problems.toString()).contains("the ingress hangs");
+  }
+
+  @Test
   void onlyThePageItselfNeedsNoToken() throws Exception {
     assertThat(status(request("/"))).isEqualTo(200);
     assertThat(status(request("/events"))).isEqualTo(401);

@@ -58,6 +58,9 @@ public final class PageNodes implements AutoCloseable, Drills {
   /** The numbers of nodes that are no longer members. */
   public final Set<Integer> removed = new CopyOnWriteArraySet<>();
 
+  /** The status in each node's answer to {@code GET /health}. */
+  public volatile String status = "ok";
+
   /** The numbers of nodes that know no leader. */
   public final Set<Integer> cutOff = new CopyOnWriteArraySet<>();
 
@@ -218,7 +221,7 @@ public final class PageNodes implements AutoCloseable, Drills {
     @Override
     public Health health() {
       return new Health(
-          "ok",
+          status,
           "node-" + node,
           System.currentTimeMillis(),
           1_000,
