@@ -7,6 +7,7 @@ import io.raftlessons.site.javascript.SiteFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /** Compiles {@link BrowserRaft} to JavaScript. */
 public final class RaftProgram {
@@ -24,6 +25,8 @@ public final class RaftProgram {
         new JavaScriptBuild(BrowserRaft.class)
             .generated(scratch)
             .quickAnalysis()
+            // The quick analysis includes this default, although the simulator's host replaces it.
+            .omitting(List.of("io.raftlessons.runtime.Host#scheduleWatchdog"))
             .optimized()
             .script());
     Files.write(SiteFiles.signatures(NAME), api.signatures());
