@@ -30,6 +30,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the page of {@code ./lab play} in Chromium. */
 @Tag("slow")
@@ -313,6 +315,114 @@ class PlayPageBrowserTest {
         .containsText(Pattern.compile("n[12] leads, although n3 is down"));
     assertThat(lines()).matches("run \\d+; crash n3; run \\d+");
     picture("running");
+  }
+
+  /** Gives commands, as the buttons of the cards do. */
+  private void give(String... commands) {
+    for (String command : commands) {
+      page.evaluate("command => then(() => act(command))", command);
+    }
+    assertThat(page.textContent("#notice")).isEmpty();
+  }
+
+  private String commentary() {
+    return page.textContent(".commentary");
+  }
+
+  @Test
+  @Tag("play-file")
+  void commentaryFollowsALeaderThatIsCutOff() {
+    open(FILE, ColorScheme.LIGHT, 390, 750);
+    pass(7);
+    give("cut n3 <> *");
+    assertThat(commentary()).startsWith("n3 is cut off from the majority");
+    for (int second = 0; second < 15; second++) {
+      pass(1);
+      assertThat(commentary()).doesNotContain("no other server campaigns");
+    }
+    assertThat(commentary()).containsPattern("n[12] leads, although it is cut off from n3");
+    picture("cut-off");
+    click("#heal");
+    pass(20);
+    assertThat(commentary()).contains("no other server campaigns");
+  }
+
+  @Test
+  @Tag("play-file")
+  void commentarySaysThatTheClusterWaitsIfOneServerIsDownAndTheLeaderIsCutOff() {
+    open(FILE, ColorScheme.LIGHT, 1280, 800);
+    pass(7);
+    give("cut n3 <> *", "crash n1");
+    assertThat(commentary()).contains("has to wait").doesNotContain("keeps working");
+  }
+
+  @Test
+  @Tag("play-file")
+  void firstScreenLeadsToServersThatTakeCommands() {
+    open(FILE, ColorScheme.LIGHT, 1280, 800);
+    assertThat(page.innerText("#onward")).contains("Send commands");
+    click("#onward >> text=Send commands");
+    assertThat(page.innerText("#guide")).contains("Click Send command x1 on the card");
+  }
+
+  @Test
+  @Tag("play-file")
+  void linkToTheCourseSaysHowToReadItInsteadOfOpeningMarkdown() {
+    open(FILE, ColorScheme.LIGHT, 390, 750);
+    page.click("text=Start the course");
+    assertThat(page.url()).doesNotEndWith(".md");
+    assertThat(page.innerText("dialog[open]")).contains("lesson-01-election/README.md", "-Psite");
+    picture("course");
+  }
+
+  @Test
+  void cardOnAPhoneShowsWhatHasBecomeOfItsCommands() throws IOException {
+    open(new ReplicationPlay(), "1", ColorScheme.LIGHT, 390, 750);
+    page.selectOption("#size", "3");
+    give("timeout n1", "deliver all");
+    click("[data-command='propose n3 x1']");
+    assertThat(page.innerText("#card-n3")).contains("x1: refused, because n3 was not the leader");
+    assertThat(page.locator("#card-n3 .requests li")).isInViewport();
+    give("propose n1 x2");
+    assertThat(page.innerText("#card-n1")).contains("x2: no answer yet");
+    give("deliver all", "propose n1 x3", "crash n1");
+    assertThat(page.innerText("#card-n1"))
+        .contains("x2: applied at 2", "x3: result unknown, because n1 crashed");
+    picture("commands");
+  }
+
+  @Test
+  void tableOfLogsNamesCommandsAndKeepsTheRowOfACrashedServer() throws IOException {
+    open(new ReplicationPlay(), "1", ColorScheme.LIGHT, 1280, 800);
+    page.selectOption("#size", "3");
+    give("timeout n1", "deliver all", "propose n1 x1", "deliver all", "crash n2");
+    assertThat(page.locator("#logs tbody tr").allTextContents())
+        .containsExactly("n1★11x1", "n2down11x1", "n311x1");
+    picture("logs");
+  }
+
+  @Test
+  void randomPlayAndItsAddressKeepTheNumberOfServers() throws IOException {
+    open(new ElectionPlay(), "1", ColorScheme.LIGHT, 1280, 800);
+    page.selectOption("#size", "5");
+    awaitStep(0, 0);
+    click("#settings button");
+    assertThat(page.innerText("#guide")).contains("Random play 1");
+    assertThat(page.locator(".card").count()).isEqualTo(5);
+    String link = page.url();
+    page.selectOption("#size", "4");
+    awaitStep(0, 0);
+    page.navigate(link);
+    assertThat(page.locator(".card")).hasCount(5);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"seed=1&lesson=9, no lesson 9", "seed=1&bug=X1, no bug X1", "lesson=1, a seed"})
+  void addressThatLeadsToNoPlaySaysWhy(String address, String reason) throws IOException {
+    server = PlayCommand.start(new ElectionPlay(), "", 0);
+    open(server.get() + "#" + address, ColorScheme.LIGHT, 1280, 800);
+    page.evaluate("() => queue");
+    assertThat(page.textContent("#notice")).contains("The address leads to no play", reason);
   }
 
   @Test

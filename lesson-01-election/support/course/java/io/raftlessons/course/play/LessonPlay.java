@@ -54,6 +54,11 @@ public interface LessonPlay {
     return false;
   }
 
+  /** Returns whether the trace has the answer to each request that a server has completed. */
+  default boolean answersRequests() {
+    return true;
+  }
+
   /** Returns the commands with which a play without a scene begins, such as {@code cluster a b}. */
   List<String> opening();
 

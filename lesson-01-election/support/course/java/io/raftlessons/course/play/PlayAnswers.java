@@ -49,7 +49,8 @@ public final class PlayAnswers {
    * @param request the first line is {@code LESSON SCENE [BUG]}, such as {@code lesson-01-election
    *     free E10}. The scene is a number, or {@code free}, and the lines of the play follow. {@code
    *     live} is like {@code free}, with a shorter answer for a page on which time runs. If the
-   *     scene is {@code seed}, the seed of a random play follows
+   *     scene is {@code seed}, the seed of a random play follows, and optionally the number of its
+   *     servers
    * @return the data that the page shows as JSON, or the start of the random play, or only {@code
    *     refused} with the reason
    */
@@ -71,9 +72,7 @@ public final class PlayAnswers {
       return refused("there are no servers for " + request.get(0));
     }
     if (first.group(2).equals("seed")) {
-      return lines.size() == 1 && lines.get(0).matches("\\d{1,18}")
-          ? Json.text(RandomPlay.of(lesson.get(), Long.parseLong(lines.get(0))).data(lesson.get()))
-          : refused("a seed is a number with at most 18 digits");
+      return random(lesson.get(), lines);
     }
     @Nullable Scene scene = null;
     boolean live = first.group(2).equals("live");
@@ -93,6 +92,21 @@ public final class PlayAnswers {
     String answer = Json.text(live ? PlayJson.live(played, lines) : PlayJson.of(played, lines));
     kept.set(new Kept(key, played));
     return answer;
+  }
+
+  private static String random(LessonPlay lesson, List<String> lines) {
+    if (lines.isEmpty() || !lines.get(0).matches("\\d{1,18}")) {
+      return refused("a seed is a number with at most 18 digits");
+    }
+    if (lines.size() > 2 || (lines.size() == 2 && !lines.get(1).matches("[345]"))) {
+      return refused("a random play has 3, 4 or 5 servers");
+    }
+    long seed = Long.parseLong(lines.get(0));
+    PlayStart start =
+        lines.size() == 1
+            ? RandomPlay.of(lesson, seed)
+            : RandomPlay.of(lesson, seed, Integer.parseInt(lines.get(1)));
+    return Json.text(start.data(lesson));
   }
 
   static String refused(String reason) {

@@ -37,7 +37,8 @@ final class PlayJson {
     LessonPlay lesson = played.lesson();
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("time", time(played.timers(), lesson));
-    json.put("servers", situation.servers().stream().map(PlayJson::server).toList());
+    json.put(
+        "servers", situation.servers().stream().map(server -> server(server, played)).toList());
     json.put("messages", messages(situation.messages(), lesson));
     json.put("cuts", situation.cuts());
     TreeSet<String> words = new TreeSet<>(List.of(String.join(" ", lines).split(" ")));
@@ -47,6 +48,10 @@ final class PlayJson {
     if (!played.clientRequests().isEmpty()) {
       json.put("clients", played.clientRequests());
     }
+    if (lesson.answersRequests()) {
+      json.put("requests", played.requests().latest().stream().map(PlayJson::request).toList());
+    }
+    json.put("commands", played.requests().commands());
     json.put("events", played.events());
     played.stop().ifPresent(stop -> json.put("stop", stop(stop)));
     played.broken().ifPresent(rule -> json.put("broken", broken(rule)));
@@ -68,13 +73,22 @@ final class PlayJson {
         "cutOff", messages(timers.cutOff(), lesson));
   }
 
-  private static Map<String, Object> server(ServerState server) {
+  private static Map<String, Object> server(ServerState server, Playback played) {
     return map(
         "id", server.id(),
         "down", server.down(),
         "stopped", server.stopReason(),
         "role", server.role().name(),
-        "fields", server.fields());
+        "fields", server.fields(),
+        "stored", played.beforeCrash(server.id()));
+  }
+
+  private static Map<String, Object> request(SentRequests.Sent sent) {
+    return map(
+        "number", sent.number(),
+        "server", sent.server(),
+        "what", sent.what(),
+        "answer", sent.answer());
   }
 
   private static List<Map<String, Object>> messages(List<MessageInFlight> all, LessonPlay lesson) {

@@ -10,7 +10,9 @@ import io.raftlessons.script.Situation;
 import io.raftlessons.script.Timers;
 import io.raftlessons.sim.Violation;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -27,6 +29,10 @@ final class Playback {
 
   private static final Pattern RUN = Pattern.compile("run (\\d{1,9})");
 
+  /** The commands that name a server, but leave its disk alone. */
+  private static final List<String> NETWORK_COMMANDS =
+      List.of("cut", "heal", "deliver", "drop", "duplicate");
+
   private final LessonPlay lesson;
   private final @Nullable Scene scene;
   private final Server.Factory servers;
@@ -34,6 +40,11 @@ final class Playback {
   private final Excerpt excerpt;
   private final List<String> lines = new ArrayList<>();
   private final ClientChecks clients = new ClientChecks();
+  private final SentRequests requests = new SentRequests();
+
+  /** The fields that each server had before its crash, until a command changes that server. */
+  private final Map<String, Map<String, String>> beforeCrash = new LinkedHashMap<>();
+
   private final List<List<String>> traces = new ArrayList<>();
   private final List<Integer> events = new ArrayList<>();
   private int step;
@@ -114,6 +125,7 @@ final class Playback {
       if (text.startsWith("#")) {
         run.say(List.of(text.substring(1).strip()));
       } else {
+        rememberCrashed(text.split(" +", -1));
         trace = run.run(text);
         if (lesson.checksClients()) {
           clients.check(trace);
@@ -132,8 +144,22 @@ final class Playback {
     } catch (RuntimeException | AssertionError failure) {
       stop = new Stop(line, "the command failed: " + failure);
     }
+    requests.read(trace);
     excerpt.update(runMillis(text) == 0);
     return trace;
+  }
+
+  /** A server that is down has no fields, but the page still shows the log on its disk. */
+  private void rememberCrashed(String[] command) {
+    if (command.length < 2 || NETWORK_COMMANDS.contains(command[0])) {
+      return;
+    }
+    beforeCrash.remove(command[1]);
+    if (command[0].equals("crash")) {
+      situation().servers().stream()
+          .filter(server -> server.id().equals(command[1]))
+          .forEach(server -> beforeCrash.put(server.id(), new LinkedHashMap<>(server.fields())));
+    }
   }
 
   private void followScene() {
@@ -179,6 +205,15 @@ final class Playback {
 
   List<String> clientRequests() {
     return servers.clientRequests();
+  }
+
+  SentRequests requests() {
+    return requests;
+  }
+
+  /** Returns the fields that a crashed server had; empty if they are unknown. */
+  Map<String, String> beforeCrash(String server) {
+    return beforeCrash.getOrDefault(server, Map.of());
   }
 
   /** Returns the trace of each line that was played. */

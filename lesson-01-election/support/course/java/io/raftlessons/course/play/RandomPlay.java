@@ -26,11 +26,11 @@ final class RandomPlay {
   private final List<String> lines;
   private CommandRun run;
 
-  private RandomPlay(LessonPlay lesson, long seed) {
+  private RandomPlay(LessonPlay lesson, long seed, List<String> opening) {
     this.lesson = lesson;
     random = new SplittableRandom(seed);
     run = newRun(lesson);
-    lines = new ArrayList<>(lesson.opening());
+    lines = new ArrayList<>(opening);
   }
 
   private static CommandRun newRun(LessonPlay lesson) {
@@ -39,7 +39,24 @@ final class RandomPlay {
 
   /** Returns the play of a seed. It ends early if a step breaks a rule. */
   static PlayStart of(LessonPlay lesson, long seed) {
-    RandomPlay play = new RandomPlay(lesson, seed);
+    return of(lesson, seed, lesson.opening());
+  }
+
+  /** Returns the play of a seed with the servers n1 to nN, if the lesson has such names. */
+  static PlayStart of(LessonPlay lesson, long seed, int servers) {
+    StringBuilder cluster = new StringBuilder("cluster");
+    for (int number = 1; number <= servers; number++) {
+      cluster.append(" n").append(number);
+    }
+    List<String> opening =
+        lesson.opening().stream()
+            .map(line -> line.startsWith("cluster n1 ") ? cluster.toString() : line)
+            .toList();
+    return of(lesson, seed, opening);
+  }
+
+  private static PlayStart of(LessonPlay lesson, long seed, List<String> opening) {
+    RandomPlay play = new RandomPlay(lesson, seed, opening);
     try {
       play.lines.forEach(play.run::run);
       for (int i = 0; i < 2 * COMMANDS && play.lines.size() < COMMANDS; i++) {

@@ -41,12 +41,24 @@ function card(server, before) {
   const own = choices(server.id), rare = own.filter(c => c.rare && c.command !== marked());
   const buttons = list => el('div', {class: 'buttons'}, list.map(c => button(c.label, c.command, `${server.id}: ${c.label}`)));
   const inbox = clock.running ? [] : current.messages.filter(m => m.to === server.id);
+  const requests = (current.requests || []).filter(r => r.server === server.id);
   return el('article', {class: 'card' + (server.down ? ' down' : ''), 'aria-label': server.id, id: 'card-' + server.id, style: `--c: ${colour(server)}`},
     el('h2', {}, server.id, ' ', mark(role(server))),
     el('p', {class: 'facts'}, facts(server, names).flatMap((text, k) => k ? [' · ', mark(text)] : [mark(text)])),
     buttons(own.filter(c => !rare.includes(c))),
     rare.length ? el('details', {}, el('summary', {}, 'More'), buttons(rare)) : '',
+    requests.length ? el('ul', {class: 'requests', 'aria-label': `The last requests to ${server.id}`}, requests.map(request)) : '',
     inbox.length ? el('ul', {class: 'inbox', 'aria-label': `Messages on their way to ${server.id}`}, inbox.map(message)) : '');
+}
+
+/* Returns what has become of a request of a client or an operator. */
+function request({number, server, what, answer}) {
+  const refused = /^(NotLeader|NOT_LEADER)/.test(answer), unknown = /^(LeadershipLost|LEADERSHIP_LOST|Crashed)/.test(answer);
+  const fate = !answer ? 'no answer yet'
+    : refused ? `refused, because ${server} was not the leader`
+    : unknown ? `result unknown, because ${server} ${answer === 'Crashed' ? 'crashed' : 'lost the lead'} before it answered`
+    : /^(applied|done)/.test(answer) ? answer : 'the answer is ' + answer;
+  return el('li', {id: 'request-' + number, class: refused || unknown ? 'failed' : undefined}, el('b', {}, what), ': ', fate);
 }
 
 function message(m) {

@@ -15,24 +15,41 @@ function guide() {
   return story();
 }
 
-/* Returns the text and the buttons of the first screen. The text depends only on the state of the servers. */
+/* Returns what happens among the servers of the first screen. The text depends only on their state and on the cuts. */
+function happening(running, crashed, leader) {
+  const names = servers => servers.map(s => s.id).join(' and '), hasMajority = s => 2 * running.filter(other => other === s || !isCut(s.id, other.id)).length > current.servers.length;
+  const candidates = running.filter(s => s.role === 'CANDIDATE'), hopeful = candidates.filter(hasMajority);
+  const deposed = running.filter(s => s.role === 'LEADER' && (s !== leader || !hasMajority(s)));
+  const aside = [...deposed.map(s => ` ${s.id} still calls itself the leader of term ${term(s)}.`), ...candidates.filter(s => !hasMajority(s)).map(s => ` ${s.id} campaigns, but reaches no majority.`)].join('');
+  if (2 * running.length <= current.servers.length) return '**Too many servers are down.** A leader needs more than half of all servers, so the cluster has to wait. Restart a server.';
+  if (!running.some(hasMajority)) return `**No server reaches a majority.** The cluster has to wait until you repair a link${crashed ? ' or restart ' + crashed.id : ''}.${aside}`;
+  if (leader && hasMajority(leader)) {
+    const apart = running.filter(s => s !== leader && isCut(leader.id, s.id));
+    const later = running.find(s => term(s) > term(leader) && !apart.includes(s));
+    const campaign = hopeful.length ? ` ${names(hopeful)} ${hopeful.length > 1 ? 'ask' : 'asks'} for votes.` : '';
+    return later ? `**${later.id} has begun term ${term(later)}.** ${leader.id} leads term ${term(leader)} only until it hears of the later term.${aside}`
+      : apart.length ? `**${leader.id} leads, although it is cut off from ${names(apart)}.** Two of three servers are a majority, so the cluster keeps working.${campaign}${aside}`
+      : crashed ? `**${leader.id} leads, although ${crashed.id} is down.** Two of three servers are a majority, so the cluster keeps working.${campaign}${aside} Restart ${crashed.id}, and watch it join again.`
+      : campaign || aside ? `**${leader.id} is the leader,** but not all servers know that yet.${campaign}${aside}`
+      : `**${leader.id} is the leader.** Its messages restart the timers of the others, so no other server campaigns. What happens if it fails?`;
+  }
+  return (hopeful.length > 1 ? `**${names(hopeful)} ask for votes.** If no candidate gets a majority, their timers expire again, at different random times.`
+    : hopeful.length ? `**The timer of ${hopeful[0].id} has expired.** It asks the others for their votes. With two of three, it becomes the leader.`
+    : leader ? `**${leader.id} is cut off from the majority.** When the timer of another server expires, that server asks for votes.`
+    : running.some(s => hasMajority(s) && term(s)) ? '**The leader is gone.** Nothing restarts the timers any more. When the first one expires, its server asks for votes.'
+    : '**There is no leader yet.** Each ring is a timer with a random length. The server whose timer expires first asks for votes.') + aside;
+}
+
+/* Returns the text and the buttons of the first screen. */
 function commentary() {
   const running = current.servers.filter(s => !s.down), crashed = current.servers.find(s => s.down), leader = leaderOf(running);
-  const candidates = running.filter(s => s.role === 'CANDIDATE').map(s => s.id);
-  const text =
-    2 * running.length <= current.servers.length ? '**Too many servers are down.** A leader needs more than half of all servers, so the cluster has to wait. Restart a server.'
-    : leader && crashed ? `**${leader.id} leads, although ${crashed.id} is down.** Two of three servers are a majority, so the cluster keeps working. Restart ${crashed.id}, and watch it join again.`
-    : leader ? `**${leader.id} is the leader.** Its messages restart the timers of the others, so no other server campaigns. What happens if it fails?`
-    : candidates.length > 1 ? `**${candidates.join(' and ')} both ask for votes.** If no candidate gets a majority, their timers expire again, at different random times.`
-    : candidates.length ? `**The timer of ${candidates[0]} has expired.** It asks the others for their votes. With two of three, it becomes the leader.`
-    : running.some(term) ? '**The leader is gone.** Nothing restarts the timers any more. When the first one expires, its server asks for votes.'
-    : '**There is no leader yet.** Each ring is a timer with a random length. The server whose timer expires first asks for votes.';
   const restart = crashed && (leader || running.length < 2), waits = !clock.running && !hasRun(play);
   return [
-    el('div', {class: 'commentary'}, paragraphs(text)),
+    el('div', {class: 'commentary'}, paragraphs(happening(running, crashed, leader))),
     el('div', {class: 'buttons'},
       el('button', {id: 'fail', 'data-does': leader && 'crash ' + leader.id, 'aria-disabled': !leader && 'true', class: leader && !crashed ? 'next' : undefined}, 'Crash the leader'),
-      crashed ? el('button', {id: 'repair', 'data-does': 'restart ' + crashed.id, class: restart ? 'next' : undefined}, 'Restart ' + crashed.id) : ''),
+      crashed ? el('button', {id: 'repair', 'data-does': 'restart ' + crashed.id, class: restart ? 'next' : undefined}, 'Restart ' + crashed.id) : '',
+      current.cuts.length ? el('button', {id: 'heal', 'data-does': 'heal'}, 'Repair all links') : ''),
     clock.running ? '' : paragraphs(waits ? 'Click **Let time run** to begin.' : 'Time is paused, so you decide: deliver or lose each message, and let any timer expire.')];
 }
 
@@ -84,6 +101,7 @@ function onward() {
     el('h3', {}, 'What next?'),
     el('div', {class: 'ways'},
       playButton(scene, play.watch ? 'Hold an election by hand' : 'Next: ' + scene?.title, ended),
+      play.watch ? playButton(P.lessons[1]?.free, 'Send commands to servers with a log') : '',
       ended ? playButton(own.free, 'Free play') : '',
       playButton(hunt, found ? 'Find another bug' : 'Find the bug', ended && !scene),
       link(own.name)),

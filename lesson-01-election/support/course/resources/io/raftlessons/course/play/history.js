@@ -65,6 +65,7 @@ function showLegend() {
 }
 
 function drawLogs(from) {
-  const withLog = NODES.filter(n => (states[n] || {}).log), before = EV.findIndex(e => e.i >= from) - 1;
-  $('logs').innerHTML = withLog.some(n => states[n].log !== '[]') ? logs(states, clock.running || before < -1 ? states : before < 0 ? D.key[0].state : stateAfter(before), withLog) : '';
+  const crashed = Object.fromEntries(current.servers.filter(s => s.down && s.stored?.log).map(s => [s.id, {...s.stored, down: true}])), rows = {...states, ...crashed};
+  const withLog = NODES.filter(n => (rows[n] || {}).log), before = EV.findIndex(e => e.i >= from) - 1;
+  $('logs').innerHTML = withLog.some(n => rows[n].log !== '[]') ? logs(rows, {...clock.running || before < -1 ? states : before < 0 ? D.key[0].state : stateAfter(before), ...crashed}, withLog, current.commands) : '';
 }

@@ -37,17 +37,20 @@ function show(result) {
   drawHistory(from);
   paint(clock.running ? Math.max(clock.shown, result.time.now) : result.time.now);
   announce(from);
-  if (focused !== document.body && !clock.running && (command || wasMarked || !focused.isConnected && !$('settings').contains(document.activeElement))) refocus(command);
+  if (focused !== document.body && !clock.running && (command || wasMarked || !focused.isConnected && !$('settings').contains(document.activeElement))) refocus(command, focused);
   else if (!focused.isConnected && document.activeElement === document.body) $('run').focus({preventScroll: true});
+  const sent = result.requests?.at(-1);
+  if (command && sent?.number > (before?.requests?.at(-1)?.number ?? 0)) $('request-' + sent.number).scrollIntoView({block: 'nearest'});
   if (inFrame) return;                                     // a frame may have no address and no storage
   if (linkTo(play) !== (location.hash || '#')) history.replaceState(null, '', linkTo(play));
   tabStorage.write({...play, running: clock.running});
 }
 
-/* Moves the focus after a step, which may have removed the focused button. Prefers the marked button, then the button with the same command. */
-function refocus(command) {
+/* Moves the focus after a step, which may have removed the focused button. Prefers the marked button, then the button with the same command, then its successor. */
+function refocus(command, focused) {
+  const kind = text => text?.split(' ', 2).join();           // "propose n2 x1" is followed by "propose n2 x2"
   const all = [...document.querySelectorAll('[data-command]')];
-  const target = document.querySelector('.next') || all.find(b => b.dataset.command === command) || all[0] || $('undo');
+  const target = document.querySelector('.next') || all.find(b => b.dataset.command === command) || all.find(b => b === focused && kind(b.dataset.command) === kind(command)) || all[0] || $('undo');
   target.focus({preventScroll: true});
   target.scrollIntoView({block: 'nearest'});
 }
@@ -89,6 +92,11 @@ function help() {
   $('keys').showModal();
   $('command').focus();
 }
+/* Says how to read a text of the course. Outside the site, a link leads to Markdown, which a browser does not format. */
+function explainMarkdown(href) {
+  $('course-file').textContent = href.replace('../', '');
+  $('markdown').showModal();
+}
 function toMarked() {
   const target = document.querySelector('.next') || document.querySelector('[data-command]');
   if (target) { target.focus(); target.scrollIntoView({block: 'nearest'}); }
@@ -112,6 +120,8 @@ const BUTTONS = {
   }};
 
 document.addEventListener('click', e => {
+  const text = e.target.closest('a[href$=".md"]');
+  if (text) { e.preventDefault(); explainMarkdown(text.getAttribute('href')); }
   const target = e.target.closest('button, [data-does]');
   if (!target) return;
   const command = target.dataset.command || target.dataset.does, chosen = PLAYS[target.dataset.play];
@@ -126,7 +136,7 @@ document.addEventListener('keydown', e => {
 });
 $('plays').onchange = () => { const chosen = PLAYS[shownEntry = $('plays').value]; startAtTop(() => chosen); };
 $('settings').onchange = e => e.target.id === 'seed' || startAtTop(chosenFreePlay);
-$('settings').onsubmit = e => { e.preventDefault(); then(() => random({...play, seed: $('seed').value})); };
+$('settings').onsubmit = e => { e.preventDefault(); then(() => random({...play, seed: $('seed').value, size: $('size')?.value})); };
 $('technical').onchange = () => { const on = $('technical').checked; then(() => { play.technical = on; drawn = ''; show(current); }); };
 $('slider').oninput = () => {
   const steps = wantedSteps = +$('slider').value;
@@ -155,16 +165,16 @@ if (!inFrame) {
   const saved = byLink ? null : tabStorage.read(), address = linked();
   if (saved && linkTo(saved) === (location.hash || '#')) play = saved;
   then(async () => {
-    if (!play && address) await random(address);
+    if (!play && address) await openLinked(address);
     if (!play) {
       const refusal = notice;
       await start(inPage ? WATCH : P.start);
-      if (refusal) fail(`The address leads to no play: ${refusal}`);
+      if (refusal) fail(refusal);
       return;
     }
     if (current) return;
     await goTo(play.at);
     if (saved.running && !stillPictures.matches) run();
   });
-  addEventListener('hashchange', () => { const to = linked(); if (to) then(() => random(to)); });
+  addEventListener('hashchange', () => { const to = linked(); if (to) then(() => openLinked(to)); });
 }

@@ -99,10 +99,11 @@ async function start(chosen) {
 }
 
 /* Starts the random play of a seed. The page shows the step that breaks a rule, or else the beginning. */
-async function random({lesson: name, seed, bug}) {
-  const chosen = await ask({lesson: name, scene: 'seed', bug}, [seed]);
+async function random({lesson: name, seed, bug, size}) {
+  const usual = !size || +size === serversOf(lesson({lesson: name}).free).length;
+  const chosen = await ask({lesson: name, scene: 'seed', bug}, usual ? [seed] : [seed, size]);
   if (chosen.refused) return fail(chosen.refused);
-  await start({...chosen, lesson: name, seed, bug});
+  await start({...chosen, lesson: name, seed, bug, size: usual ? '' : size});
   if (current && !current.broken) await goTo(lesson(play).free.lines.length);
 }
 

@@ -5,7 +5,8 @@ function places(log) {
   return {list, cut: cut ? +cut[1] : 0};
 }
 
-function logs(state, before, nodes) {
+/* Returns the table of logs. `commands` has the command of an entry by "index:term", if it is known. */
+function logs(state, before, nodes, commands = {}) {
   const all = Object.fromEntries(nodes.map(n => [n, places(state[n].log)]));
   const cuts = nodes.map(n => all[n].cut).filter(Boolean), indices = [...cuts, ...nodes.flatMap(n => all[n].list.map(x => x[0]))];
   const changes = n => (state[n].voterEntries || '').split(' ').filter(Boolean).map(Number);
@@ -18,14 +19,15 @@ function logs(state, before, nodes) {
   for (const n of nodes) {
     const s = state[n], old = places((before[n] || {}).log || '[]').list.map(String), commit = +(s.commitIndex ?? (s.chain ? hi : 0)), disk = +(s.persisted || 0);
     const pr = lead && lead !== n && state[lead][n] ? state[lead][n].match(/next (\d+) match (\d+)/) : null;
-    out += `<tr><th scope="row" title="commitIndex ${commit}, lastApplied ${esc(s.lastApplied || 0)}">${esc(n)}${n === lead ? '★' : ''}</th>`;
+    out += s.down ? `<tr class="down"><th scope="row">${esc(n)}<small>down</small></th>` : `<tr><th scope="row" title="commitIndex ${commit}, lastApplied ${esc(s.lastApplied || 0)}">${esc(n)}${n === lead ? '★' : ''}</th>`;
     for (let i = lo; i <= hi + 1; i++) {
-      const entry = all[n].list.find(x => x[0] === i), mark = pr ? (+pr[2] === i ? ' m' : '') + (+pr[1] === i ? ' x' : '') : '';
-      if (entry) out += `<td class="e${i <= commit ? ' c' : ''}${i <= disk ? ' p' : ''}${old.includes(String(entry)) ? '' : ' new'}${mark}" style="--c:var(--t${entry[1] % 8})" title="entry ${i} of ${UNIT} ${entry[1]}${i <= commit ? ', committed' : ''}${i <= disk ? ', on disk' : ''}">${entry[1]}${changes(n).includes(i) ? '<sup>v</sup>' : ''}`;
+      const entry = all[n].list.find(x => x[0] === i && (!s.down || i <= disk)), command = entry && commands[entry.join(':')], mark = pr ? (+pr[2] === i ? ' m' : '') + (+pr[1] === i ? ' x' : '') : '';
+      if (entry) out += `<td class="e${i <= commit ? ' c' : ''}${i <= disk ? ' p' : ''}${old.includes(String(entry)) ? '' : ' new'}${mark}" style="--c:var(--t${entry[1] % 8})" title="entry ${i} of ${UNIT} ${entry[1]}${i <= commit ? ', committed' : ''}${i <= disk ? ', on disk' : ''}">${entry[1]}${changes(n).includes(i) ? '<sup>v</sup>' : ''}${command ? `<small>${esc(command)}</small>` : ''}`;
       else out += `<td class="${mark}">${i <= all[n].cut ? '▒' : ''}`;
     }
     out += '</tr>';
   }
-  return out + '</table><p class="soft">Each cell is an entry and shows its ' + UNIT + '. The border is solid if the server knows that the entry is committed. The ' + UNIT + ' is underlined if the entry is on disk.'
+  return out + '</table><p class="soft">Each cell is an entry and shows its ' + UNIT + (Object.keys(commands).length ? ', and below that a command that you have sent' : '') + '. The border is solid if the server knows that the entry is committed. The ' + UNIT + ' is underlined if the entry is on disk.'
+    + (nodes.some(n => state[n].down) ? ' A server that is down keeps the entries on its disk.' : '')
     + (nodes.some(n => changes(n).length) ? ' An entry with a v changes the voters.' : '') + (cuts.length ? ' ▒ is in the snapshot.' : '') + '</p>';
 }

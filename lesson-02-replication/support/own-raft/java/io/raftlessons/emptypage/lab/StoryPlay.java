@@ -327,6 +327,11 @@ public record StoryPlay(Implementation implementation, Goal goal) implements Les
   }
 
   @Override
+  public boolean answersRequests() {
+    return false;
+  }
+
+  @Override
   public List<String> opening() {
     return List.of(goal.hasChanges() ? "cluster s0 s1 s2 s3 s4" : "cluster s0 s1 s2");
   }
