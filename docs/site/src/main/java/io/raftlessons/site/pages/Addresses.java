@@ -102,6 +102,11 @@ final class Addresses {
     return path.matches("lesson-[^/]+/exercises/[^/]+\\.md");
   }
 
+  /** Returns whether the student can do the steps of a chapter in the browser. */
+  static boolean hasEditor(Chapter chapter) {
+    return EDITOR_PAGES.containsKey(chapter.path());
+  }
+
   /** Returns whether a file is the introduction, a chapter or an exercise text of a lesson. */
   static boolean isLessonText(String path) {
     return isExerciseText(path) || path.matches("lesson-[^/]+/(README|chapters/[^/]+)\\.md");

@@ -16,6 +16,7 @@ final class Layout {
           "progress.js",
           "chapters.js",
           "pictures.js",
+          "tables.js",
           "commands.js",
           "listings.js",
           "print.js",

@@ -20,7 +20,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -170,20 +169,33 @@ record Task(
     data.put("place", elsewhere + "#" + anchor());
     data.put("given", given.stream().map(path -> addresses.href(page, path, "")).toList());
     data.put("steps", steps.stream().map(step -> step.data(page)).toList());
-    nextChapter()
+    List<Chapter> later = laterChapters();
+    later.stream()
+        .filter(Addresses::hasEditor)
+        .findFirst()
+        .or(() -> later.stream().findFirst())
         .ifPresent(
             next -> {
               data.put("nextChapter", next.number());
               data.put("nextAddress", addresses.href(page, next.path(), ""));
+              data.put(
+                  "chaptersBetween",
+                  later.subList(0, later.indexOf(next)).stream()
+                      .map(chapter -> link(chapter, addresses.href(page, chapter.path(), "")))
+                      .toList());
             });
     return data;
   }
 
-  /** Returns the chapter that follows a stage. An exercise has none. */
-  private Optional<Chapter> nextChapter() {
+  private static Map<String, Object> link(Chapter chapter, String address) {
+    return new TreeMap<>(Map.of("number", chapter.number(), "address", address));
+  }
+
+  /** Returns the chapters that follow a stage. An exercise has none. */
+  private List<Chapter> laterChapters() {
     return Stream.of(Chapter.values())
-        .filter(chapter -> chapter.path().equals(text))
-        .findFirst()
-        .flatMap(Chapter::next);
+        .dropWhile(chapter -> !chapter.path().equals(text))
+        .skip(1)
+        .toList();
   }
 }

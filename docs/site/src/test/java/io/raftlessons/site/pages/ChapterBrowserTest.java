@@ -39,7 +39,12 @@ class ChapterBrowserTest extends SiteInChromium {
     write(ElectionStep.oursAsMyRaft() + "// my work");
     page.keyboard().press("Control+Shift+Enter");
     assertThat(verdict()).hasText("Your own Raft: 30 of 30 points");
-    assertVerdictLeadsToChapterAfter(Chapter.ELECTION);
+    assertThat(page.locator("#panel-result a.button"))
+        .hasText(new String[] {"Next: chapter 4", "Chapter 3 (needs a clone)"});
+    follow("#panel-result a.primary");
+    assertShows(Chapter.LOG);
+    open(page, ELECTION);
+    assertThat(page.locator("#workbench .score:not(.old)")).hasText("30 of 30 points");
 
     open(page, EMPTY_PAGE);
     click("Continue in your file");

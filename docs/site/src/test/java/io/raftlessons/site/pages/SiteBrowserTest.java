@@ -521,6 +521,31 @@ class SiteBrowserTest extends SiteInChromium {
   }
 
   @Test
+  void pastedClassWithThePackageOfACloneIsToldWhichPackageItNeeds() throws IOException {
+    String ours = ElectionStep.oursAsMyRaft();
+    String wanted = "package io.raftlessons.emptypage;";
+    open(page, ELECTION);
+    write(
+        replaced(
+            ours,
+            wanted,
+            "package io.raftlessons.emptypage.lesson1; import io.raftlessons.emptypage.*;"));
+    page.keyboard().press("Control+Enter");
+    assertThat(verdict()).isVisible();
+    assertThat(page.innerText("#panel-result")).contains(wanted).doesNotContain("constructor");
+  }
+
+  @Test
+  void errorAboveTheEditorEndsWithTheNextRun() {
+    open(page, EMPTY_PAGE);
+    click("Continue in your file");
+    assertThat(page.locator("#notice")).containsText("This browser has no Raft");
+    page.click("#run");
+    assertThat(verdict()).isVisible();
+    assertThat(page.innerText("#notice")).isEmpty();
+  }
+
+  @Test
   void chapterWithoutTheEarlierFileOffersTheUploadAndThenOurSolution() throws IOException {
     open(page, EMPTY_PAGE);
     assertThat(page.locator("#start button:visible"))
@@ -931,6 +956,8 @@ class SiteBrowserTest extends SiteInChromium {
     assertThat(search("候选人").first()).containsText("candidate");
     assertThat(search("heartbaet").first()).containsText("eartbeat");
     assertThat(page.locator("#search-status")).containsText("similar");
+    assertThat(search("election timout").first()).containsText("election timeout");
+    assertThat(search("comit index").first()).containsText("ommit");
     assertThat(search("<img src=x onerror=alert(1)> ([\\")).hasCount(0);
     press("Escape");
     assertThat(page.locator("#open-search")).isFocused();

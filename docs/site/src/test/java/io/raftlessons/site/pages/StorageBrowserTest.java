@@ -211,6 +211,114 @@ class StorageBrowserTest {
     assertThat(text()).isEqualTo("// begun again");
   }
 
+  /** Records a verdict on the code in the editor. */
+  private void recordVerdict(String state) {
+    page.evaluate(
+        """
+        state => {
+          const code = progress.codeOf(workbench.files.map(file => file.name));
+          progress.save(workbench.name, {tasks: {'1.1': state}, tested: {'1.1': code}});
+        }""",
+        state);
+  }
+
+  private int currentPasses() {
+    return page.locator("#workbench .chip[data-state=passed]:not(.old)").count();
+  }
+
+  @Test
+  void zipRestoresTheProgressOfALessonWhoseFileHasSurvivedInTheEditor() throws IOException {
+    write(SPRING + LESSON, "// mine");
+    recordVerdict("passed");
+    byte[] zip = Files.readAllBytes(downloadAll());
+    // The browser reports a cleared storage with this event, and the editor saves its text again.
+    page.evaluate("localStorage.clear(); dispatchEvent(new StorageEvent('storage'))");
+    page.reload();
+    assertThat(text()).isEqualTo("// mine");
+    page.click("#open-files");
+    upload(zip, "Restored");
+    assertThat(currentPasses()).isEqualTo(1);
+  }
+
+  @Test
+  void uploadOfAnOlderZipOrOfOneWithoutProgressKeepsAPass() throws IOException {
+    write(SPRING + LESSON, "// first");
+    recordVerdict("failed");
+    type("// mine");
+    byte[] older = Files.readAllBytes(downloadAll());
+    recordVerdict("passed");
+    upload(older, "Restored");
+    assertThat(currentPasses()).isEqualTo(1);
+    upload(compressed("MyElection.java", "// other"), "contains no progress");
+    page.locator("#file-list li:has-text('before the upload') button").click();
+    assertThat(currentPasses()).isEqualTo(1);
+  }
+
+  @Test
+  void uploadSaysSoIfTheBrowserRefusesTheProgress() throws IOException {
+    write(SPRING + LESSON, "// mine");
+    recordVerdict("passed");
+    byte[] zip = Files.readAllBytes(downloadAll());
+    page.evaluate("() => { Storage.prototype.setItem = () => { throw new Error('full'); }; }");
+    upload(zip, "has not saved your progress");
+  }
+
+  @Test
+  void progressOutlastsAResetAndCountsAgainAfterTheRestore() {
+    write(SPRING + LESSON, "// mine");
+    recordVerdict("passed");
+    page.click("#open-files");
+    page.click("#file-list button:text-is('Reset')");
+    assertThat(currentPasses()).isZero();
+    page.click("#file-list li:has-text('before the reset') button");
+    assertThat(currentPasses()).isEqualTo(1);
+  }
+
+  @Test
+  void keptVersionsOfAnUploadedZipAreInTheNextZipOnce() throws IOException {
+    write(SPRING + EMPTY_PAGE, "// mine");
+    takeOurCodeAfter("step-4.1");
+    byte[] first = Files.readAllBytes(downloadAll());
+    page.navigate(SPRING + "index.html");
+    page.evaluate("localStorage.clear()");
+    for (int i = 0; i < 2; i++) {
+      page.navigate(SPRING + LESSON);
+      page.click("#open-files");
+      upload(first, "Restored");
+    }
+    page.reload();
+    try (ZipFile zip = new ZipFile(downloadAll().toFile())) {
+      String kept = "kept/lesson-02-replication/MyRaft-1.txt";
+      assertThat(zip.stream().map(ZipEntry::getName).filter(name -> name.startsWith("kept/")))
+          .containsExactly(kept);
+      assertThat(zip.getInputStream(zip.getEntry(kept))).hasContent("// mine");
+    }
+  }
+
+  @Test
+  void undoAfterTwoSkipsLeadsToTheStudentsCodeOrSaysThatItIsOurs() {
+    write(SPRING + EMPTY_PAGE, "// mine");
+    takeOurCodeAfter("step-4.1");
+    takeOurCodeAfter("step-4.2");
+    page.click("#notice button:text-is('Undo')");
+    assertThat(text()).isEqualTo("// mine");
+
+    takeOurCodeAfter("step-4.1");
+    page.reload();
+    takeOurCodeAfter("step-4.2");
+    page.click("#notice button:text-is('Undo')");
+    assertThat(page.innerText("#notice")).contains("our code").doesNotContain("your earlier code");
+  }
+
+  @Test
+  void doubleClickOnASkipCanBeUndone() {
+    write(SPRING + SiteInChromium.ELECTION, "// mine");
+    page.dblclick("[data-command='./lab skip 2.4']");
+    assertThat(page.innerText("#notice")).contains("Undo");
+    page.click("#notice button:text-is('Undo')");
+    assertThat(text()).isEqualTo("// mine");
+  }
+
   @Test
   void filesWithTheSameNameKeepTheirLessonsInADownloadAndAnUpload() throws IOException {
     String lesson3 = SPRING + Addresses.of(Addresses.emptyPage(RaftLesson.MEMBERS));

@@ -44,7 +44,8 @@ class Backup {
   }
 
   /**
-   * Replaces the files that a zip file contains, and the progress of their lessons. Returns a sentence about the result.
+   * Replaces the files that a zip file contains, and adds their kept versions and the progress of their lessons.
+   * Returns a sentence about the result.
    * Throws before it changes anything if the zip file is damaged.
    * @param {Uint8Array} bytes
    */
@@ -64,6 +65,10 @@ class Backup {
     const best = name => candidates.filter(file => file.name === name).sort((a, b) => b.rank - a.rank)[0];
     const found = candidates.filter(file => file === best(file.name));
     if (!found.length) return 'The zip file contains no file of this course, so your code is unchanged.';
+    const kept = [];
+    for (const file of this.courseFiles) {
+      for (const entry of entries.filter(({path}) => path.replace(/\d+\.txt$/, '').endsWith(keptPrefix(file)))) kept.push({...file, text: await read(entry)});
+    }
 
     const changed = found.filter(({name, text}) => text !== store.get(`file:${name}`));
     for (const {name, text} of changed) {
@@ -71,18 +76,24 @@ class Backup {
       if (open) open.replace(text, 'the upload');
       else WorkFile.replaceStored(name, text, 'the upload');
     }
-    for (const bench of new Set(changed.map(file => file.bench))) progress.restore(bench, verdicts?.[bench]);
+    const benches = [...new Set(found.map(file => file.bench))];
+    const withProgress = benches.filter(bench => progress.restore(bench, verdicts?.[bench]));
+    const notKept = kept.filter(({name, text}) => !WorkFile.keepStored(name, text, 'you downloaded the zip file'));
     this.#show();
-    const refused = found.filter(({name}) => WorkFile.isUnsaved(name));
-    if (refused.length) return `The storage of this browser is full or turned off, so it has not saved ${namesOf(refused)}. Keep the zip file.`;
-    return `Restored from the zip file: ${namesOf(found)}.`;
+    const refused = [
+      namesOf(found.filter(({name}) => WorkFile.isUnsaved(name))),
+      withProgress.some(progress.isUnsaved) && 'your progress',
+      notKept.length > 0 && 'your earlier versions',
+    ].filter(Boolean);
+    if (refused.length) return `The storage of this browser is full or turned off, so it has not saved ${refused.join(' and ')}. Keep the zip file.`;
+    return `Restored from the zip file: ${namesOf(found)}. ${withProgress.length ? 'Your progress is restored too.' : 'The zip file contains no progress.'}`;
   }
 
   /** Stores an uploaded file of another lesson, and returns a sentence about the result. @param {CourseFile} file */
   uploadElsewhere(uploadName, file, text) {
     if (text !== store.get(`file:${file.name}`)) {
       WorkFile.replaceStored(file.name, text, 'the upload');
-      progress.forget(file.bench);
+      progress.show();
     }
     if (WorkFile.isUnsaved(file.name)) return `The storage of this browser is full or turned off, so it has not saved ${uploadName}. Keep the file.`;
     return `${uploadName} has the package of lesson ${Number(/\d+/.exec(file.path))}, so it is saved as your file of that lesson. The editor is unchanged.`;
@@ -111,8 +122,7 @@ class Backup {
 
   /** Returns the path and the text of each kept version. The names do not end with ".java", so that no compiler or grader reads them. */
   #keptEntries() {
-    return this.courseFiles.flatMap(({name, path}) => WorkFile.keptVersions(name).map(({text}, index) =>
-      [`kept/${path.split('/')[0]}/${baseName(name).replace('.java', '')}-${index + 1}.txt`, text]));
+    return this.courseFiles.flatMap(file => WorkFile.keptVersions(file.name).map(({text}, index) => [`${keptPrefix(file)}${index + 1}.txt`, text]));
   }
 
   #download(name, content, files) {
@@ -143,6 +153,9 @@ class Backup {
     $('backup').hidden = await this.#persistent;
   }
 }
+
+/** Returns how the paths of a file's kept versions begin in the zip file. @param {CourseFile} file */
+const keptPrefix = ({name, path}) => `kept/${path.split('/')[0]}/${baseName(name).replace('.java', '')}-`;
 
 /** Moves a file of a clone's lesson 1 into the package of lesson 2, because the site has one MyRaft for both lessons. */
 const inSharedPackage = text => text.replace(/\b(io\.raftlessons\.emptypage)\.lesson1\b/g, '$1');

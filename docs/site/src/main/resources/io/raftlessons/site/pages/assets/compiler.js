@@ -39,6 +39,9 @@ class Compiler {
   }
 
   async #compile(names, texts) {
+    // In another package, the grader would not find the class, and would blame its interface and its constructor.
+    const misplaced = names.flatMap((name, index) => wrongPackage(name, texts[index]));
+    if (misplaced.length) return {errors: misplaced, loadArguments: []};
     if (!this.#worker.setup.length) {
       const [signatures] = await Promise.all([unpacked(`${this.program}-signatures`), unpacked('compiler')]);
       this.#worker.setup = [['signatures', [await base64Of(signatures)]]];
@@ -46,6 +49,18 @@ class Compiler {
     const {errors, classes = {}} = JSON.parse(await this.#worker.call('compile', [names, texts]));
     return {errors, loadArguments: [names, texts, Object.keys(classes), Object.values(classes)]};
   }
+}
+
+/** Returns an error if a file with a class declares another package than its path has. @returns {CompilerError[]} */
+function wrongPackage(file, text) {
+  const code = withoutCommentsAndStrings(text);
+  const wanted = file.slice(0, file.lastIndexOf('/')).replaceAll('/', '.');
+  const found = /\bpackage\s+([\w.\s]+);/.exec(code);
+  const declared = found?.[1].replace(/\s/g, '');
+  // The compiler explains a declaration that it cannot read.
+  if (found ? declared === wanted : /\bpackage\b/.test(code) || !/\bclass\b/.test(code)) return [];
+  const message = `This file has ${found ? `the package ${declared}` : 'no package'}. On this page, it must begin with: package ${wanted};`;
+  return [{file, line: code.slice(0, found?.index ?? 0).split('\n').length, from: -1, to: -1, message}];
 }
 
 /** @param {Blob} blob @returns {Promise<string>} */

@@ -1,11 +1,16 @@
 // Lets the reader enlarge the pictures of a text, and stop the animation.
 'use strict';
 
+/** The widest picture whose text stays readable when a phone scales it to its column, in pixels. */
+const MAX_SCALED_WIDTH = 500;
+
 // A diagram is wider than a narrow column, so a click opens it in its full size.
 for (const picture of all('article img:not(a img)')) {
   const link = el('a', {href: picture.src, className: 'picture'});
   picture.replaceWith(link);
   link.append(picture);
+  picture.onload = () => link.classList.toggle('large', picture.naturalWidth > MAX_SCALED_WIDTH);
+  picture.onload();
 }
 
 // A script cannot reach into an image. The style sheet of the animation stops it if the address has this anchor.

@@ -1,4 +1,5 @@
-// Remembers the last verdict on each task and step, and shows it on their links and marks.
+// Remembers the last verdict on each task and step, and shows it on their links and marks. A change of
+// the code deletes no verdict, because the student may restore that code. The verdict only counts as old.
 'use strict';
 
 /**
@@ -13,12 +14,16 @@
  * @property {Record<string, TaskState>} tasks the last verdicts, by the ids of their tasks
  * @property {Record<string, StepState>} [steps] the states in the last run of each step's stage, by the ids of the steps
  * @property {string} [score] the score of the last run of all tasks
- * @property {Record<string, Code>} [tested] the code of each verdict by the id of its task, and of the score under "score"
+ * @property {string} [electionScore] the score of the last run in chapter 2, which grades only stage 1
+ * @property {Record<string, Code>} [tested] the code of each verdict by the id of its task, and of each score by its name
  */
 
 const progress = {
   /** The steps without which a stage of version 0.11 has passed. Its verdict says nothing about them. */
   OPTIONAL_STEPS: ['step-8.6', 'step-12.4', 'step-12.5', 'step-12.6'],
+
+  /** The names of the scores in a {@link Progress}. */
+  SCORES: ['score', 'electionScore'],
 
   /** @returns {Progress} */
   of: bench => store.get(`progress:${bench}`, {tasks: {}}),
@@ -41,32 +46,42 @@ const progress = {
    * @param {string} bench the name of a workbench
    * @param {Code} code the code that was graded
    * @param {Record<string, TaskState | undefined>} tasks the new verdicts, by the ids of their tasks. Undefined deletes a verdict.
-   * @param {string} [score] the score, if all tasks were graded together
+   * @param {Record<string, string>} scores the new scores by their names; empty unless all tasks of the page were graded together
    * @param {StepResult[]} [stepResults] the steps of the graded stages
    */
-  record(bench, code, tasks, score, stepResults = []) {
+  record(bench, code, tasks, scores, stepResults = []) {
     const old = this.of(bench);
     const tested = {...old.tested};
-    for (const id of Object.keys(tasks)) tested[id] = code;
-    if (score) tested.score = code;
+    for (const id of Object.keys({...tasks, ...scores})) tested[id] = code;
     const steps = {...old.steps};
     for (const {id, state} of stepResults) steps[id] = state;
-    this.save(bench, {tasks: {...old.tasks, ...tasks}, steps, score: score ?? old.score, tested});
+    this.save(bench, {...old, ...scores, tasks: {...old.tasks, ...tasks}, steps, tested});
   },
 
-  /** Deletes the verdicts of a workbench. They are invalid after one of its files is replaced. */
-  forget(bench) {
-    this.save(bench, {tasks: {}});
-  },
-
-  /** Replaces the verdicts of a workbench by uploaded ones. Ignores every verdict or score that is malformed. */
+  /**
+   * Adds uploaded verdicts to those of a workbench, and returns whether the upload has any. Ignores every verdict or score that
+   * is malformed. A verdict on the present code stays, unless the upload has one on the same code.
+   */
   restore(bench, uploaded) {
-    const only = (known, states) => Object.fromEntries(Object.entries(states ?? {}).filter(([, state]) => known.includes(state)));
-    const tasks = only(['passed', 'failed', 'unfinished', 'not started'], uploaded?.tasks);
-    const steps = only(['passed', 'next', 'optional', 'later'], uploaded?.steps);
-    const score = typeof uploaded?.score === 'string' ? uploaded.score : undefined;
-    this.save(bench, {tasks, steps, score, tested: uploaded?.tested});
+    const old = this.of(bench);
+    const only = (known, states) => Object.entries(states ?? {}).filter(([, state]) => known.includes(state));
+    const wins = ([id]) => this.isCurrent(uploaded.tested?.[id]) || !this.isCurrent(old.tested?.[id]);
+    const verdicts = only(['passed', 'failed', 'unfinished', 'not started'], uploaded?.tasks);
+    const tasks = verdicts.filter(wins);
+    const scores = this.SCORES.map(name => [name, uploaded?.[name]]).filter(([, score]) => typeof score === 'string').filter(wins);
+    const steps = Object.fromEntries(only(['passed', 'next', 'optional', 'later'], uploaded?.steps));
+    this.save(bench, {
+      ...old,
+      ...Object.fromEntries(scores),
+      tasks: {...old.tasks, ...Object.fromEntries(tasks)},
+      steps: tasks.length === verdicts.length ? {...old.steps, ...steps} : {...steps, ...old.steps},
+      tested: {...old.tested, ...Object.fromEntries([...tasks, ...scores].map(([id]) => [id, uploaded.tested?.[id]]))},
+    });
+    return verdicts.length > 0;
   },
+
+  /** Returns whether the browser has refused to store the verdicts of a workbench. */
+  isUnsaved: bench => store.unsaved.has(`progress:${bench}`),
 
   /** @param {string} bench @param {Progress} value */
   save(bench, value) {
@@ -95,11 +110,13 @@ const progress = {
       element.classList.toggle('old', old);
     }
     for (const element of all('[data-score]')) {
-      const {tasks, score = '', tested} = this.of(element.dataset.score);
+      const {score: bench, name = 'score', onlyTask} = element.dataset;
+      const {tasks, [name]: score = '', tested} = this.of(bench);
+      const states = onlyTask ? [tasks[onlyTask]] : Object.values(tasks);
       // A later run of a single task can disprove a full score.
-      const disproved = /^(\d+) of \1 /.test(score) && Object.values(tasks).some(state => state && state !== 'passed');
+      const disproved = /^(\d+) of \1 /.test(score) && states.some(state => state && state !== 'passed');
       element.textContent = disproved ? '' : score;
-      element.classList.toggle('old', element.textContent !== '' && !this.isCurrent(tested?.score));
+      element.classList.toggle('old', element.textContent !== '' && !this.isCurrent(tested?.[name]));
     }
     const last = store.get('last-task');
     const links = last && $('begin') ? all('a[data-task]').filter(a => a.dataset.bench === last.program) : [];

@@ -14,20 +14,21 @@ class SearchEngine {
   /** The entries. A field holds its terms as `<one> <two>`, so that "lease" does not find "release". */
   #entries;
 
-  /** All terms, among which a misspelt word is looked up. */
+  /** All terms as `<term>`, among which a misspelt word is looked up. Of equally similar terms, the most frequent one is found first. */
   #vocabulary;
 
   /** @param {string[][]} entries as `SearchIndex` writes them */
   constructor(entries) {
-    const vocabulary = new Set();
+    const counts = new Map();
     const getFn = (entry, [field]) => {
       const terms = (entry[field].match(SearchEngine.#WORD) ?? []).flatMap(SearchEngine.#termsOf);
-      terms.forEach(term => vocabulary.add(term));
+      terms.forEach(term => counts.set(term, (counts.get(term) ?? 0) + 1));
       return `<${terms.join('> <')}>`;
     };
     this.#entries = new Fuse(entries.map(([address, place, title, text]) => ({address, place, title, text})),
       {keys: SearchEngine.#FIELDS, getFn, useExtendedSearch: true, isCaseSensitive: true, includeScore: true, includeMatches: true});
-    this.#vocabulary = new Fuse([...vocabulary].sort((a, b) => a.length - b.length), {threshold: 0.3, distance: 0});
+    const byFrequency = [...counts].sort((a, b) => b[1] - a[1]).map(([term]) => `<${term}>`);
+    this.#vocabulary = new Fuse(byFrequency, {threshold: 0.3, ignoreLocation: true});
   }
 
   /**
@@ -44,7 +45,8 @@ class SearchEngine {
     const terms = (query.match(SearchEngine.#WORD) ?? []).map(word => SearchEngine.#termsOf(word)[0]);
     const hits = this.#withAll(terms);
     if (hits.length) return {hits, similar: false};
-    return {hits: this.#withAll(terms.map(term => this.#vocabulary.search(term)[0]?.item ?? term)), similar: true};
+    const similar = term => this.#vocabulary.search(`<${term}>`)[0]?.item.slice(1, -1) ?? term;
+    return {hits: this.#withAll(terms.map(term => this.#withAll([term]).length ? term : similar(term))), similar: true};
   }
 
   #withAll(terms) {

@@ -9,8 +9,9 @@
  * @property {string} title
  * @property {string} anchor the id of the task's place in the text
  * @property {string} place the address of the task's description, which an earlier lesson may contain
- * @property {number} [nextChapter] the number of the chapter that follows a stage
+ * @property {number} [nextChapter] the number of the chapter with which a stage continues in the browser
  * @property {string} [nextAddress] the address of that chapter
+ * @property {{number: number, address: string}[]} [chaptersBetween] the chapters before that one, whose code needs a clone
  * @property {string} article the id of the task's chapter
  * @property {number} [minutes]
  * @property {string[]} hints

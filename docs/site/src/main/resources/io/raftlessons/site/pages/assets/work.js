@@ -44,6 +44,12 @@ class WorkFile {
     return store.get(`kept:${name}`, []);
   }
 
+  /** Does what {@link keep} does, for any text of any file. */
+  static keepStored(name, text, reason) {
+    const kept = WorkFile.keptVersions(name);
+    return kept.some(version => version.text === text) || store.trySet(`kept:${name}`, [...kept, {text, time: Date.now(), reason}]);
+  }
+
   static #addVersion(name, text, reason) {
     const others = store.get(`versions:${name}`, []).filter(version => version.text !== text);
     store.set(`versions:${name}`, [{text, time: Date.now(), reason}, ...others].slice(0, WorkFile.MAX_VERSIONS));
@@ -83,10 +89,7 @@ class WorkFile {
    * @param {string} reason completes "before ..."
    */
   keep(reason) {
-    const {name, text} = this;
-    const kept = WorkFile.keptVersions(name);
-    if (text === this.starter || kept.some(version => version.text === text)) return true;
-    return store.trySet(`kept:${name}`, [...kept, {text, time: Date.now(), reason}]);
+    return this.text === this.starter || WorkFile.keepStored(this.name, this.text, reason);
   }
 
   /** Changes only the part of the text that differs, so that the cursor and Undo keep working. */

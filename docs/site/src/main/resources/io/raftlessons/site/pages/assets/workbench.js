@@ -17,6 +17,9 @@ class Workbench {
   /** The code that the tab Result describes, or undefined before the first run. @type {Code | undefined} */
   #tested;
 
+  /** Whether the sentence above the editor stays when a run begins. */
+  #noticeLasts = false;
+
   #checkTimer;
 
   /** Whether a check is running. Checks must not pile up in the compiler while the student types. */
@@ -30,7 +33,8 @@ class Workbench {
    */
   constructor({name, program, lesson, sources, files, courseFiles, tasks, scenarios, hasServers, origin, isElection}) {
     Object.assign(this, {name, program, tasks, scenarios, hasServers, isElection});
-    this.files = files.map(file => new WorkFile(file, notice => this.notify(notice)));
+    if (isElection) Object.assign(document.querySelector('#workbench .score').dataset, {name: 'electionScore', onlyTask: tasks[0].id});
+    this.files = files.map(file => new WorkFile(file, notice => this.notifyUntilClosed(notice)));
     this.compiler = new Compiler(program);
     this.completion = new Completion(program);
     this.editor = new Editor(this.files, this.completion);
@@ -42,7 +46,6 @@ class Workbench {
     this.skip = new Skip(this);
     this.startBar = origin && new StartBar(this, origin);
     new FilesDialog(this.files, sources, new Backup(courseFiles, this.files), file => {
-      progress.forget(name);
       this.panels.update();
       this.editor.show(file);
     });
@@ -116,6 +119,9 @@ class Workbench {
   #beginResult() {
     this.#tested = progress.codeOf(this.files.map(file => file.name));
     this.steps.beginRun();
+    // An earlier failure would seem to belong to the new result.
+    if (!this.#noticeLasts) fill($('notice'));
+    $('check-failure')?.remove();
     this.#markOldResults();
   }
 
@@ -198,7 +204,9 @@ class Workbench {
       for (const row of result.rows ?? []) if (this.task(row.id)) states[row.id] = row.state === 'not run' ? undefined : row.state;
     }
     if (task && !(task.id in states)) states[task.id] = result.passed ? 'passed' : open.includes(task.id) ? 'not started' : 'failed';
-    progress.record(this.name, this.#tested, states, args === '' && result.max ? `${result.points} of ${result.max} points` : undefined, result.steps);
+    const hasScore = (args === '' || this.isElection) && result.max;
+    const scores = hasScore ? {[this.isElection ? 'electionScore' : 'score']: `${result.points} of ${result.max} points`} : {};
+    progress.record(this.name, this.#tested, states, scores, result.steps);
     this.#remember(this.selected);
     this.panels.update();
     const unwritten = this.task(result.notStarted);
@@ -238,6 +246,7 @@ class Workbench {
       this.isElection && button('Play your servers', () => this.play(undefined, true)),
       (stage.solution ?? stage.difference) && button('Compare with our solution', () => this.solution(stage.id)),
       el('a', {className: `button to-text${lacksScore ? '' : ' primary'}`, href: stage.nextAddress}, `${lacksScore ? 'Then' : 'Next'}: chapter ${stage.nextChapter}`),
+      ...stage.chaptersBetween.map(({number, address}) => el('a', {className: 'button to-text', href: address}, `Chapter ${number} (needs a clone)`)),
     ].filter(Boolean);
   }
 
@@ -251,8 +260,15 @@ class Workbench {
     return this.#tasksOfPage.filter(task => [task, ...task.steps].some(part => part.article === article.id));
   }
 
-  /** Shows a sentence above the editor until the student closes it. @param {HTMLElement} [action] a button that belongs to the sentence */
-  notify(sentence, action) {
+  /** Shows a sentence above the editor until the next run. */
+  notify(sentence) {
+    this.notifyUntilClosed(sentence);
+    this.#noticeLasts = false;
+  }
+
+  /** Shows a sentence about the student's work, which no run outdates. @param {HTMLElement} [action] a button that belongs to the sentence */
+  notifyUntilClosed(sentence, action) {
+    this.#noticeLasts = true;
     fill($('notice'), el('span', {}, sentence), action, button('Close', () => {
       fill($('notice'));
       this.editor.view.focus();
@@ -273,7 +289,7 @@ class Workbench {
       if (checked === JSON.stringify(textsOf(this.files))) this.editor.showErrors(this.startBar?.emptyFiles.length ? [] : mistakes);
     } catch (failure) {
       if (failure instanceof Stopped) this.#checkLater();
-      else fill($('errors'), el('li', {}, `Your code could not be checked. ${failure.message}`));
+      else fill($('errors'), el('li', {id: 'check-failure'}, `Your code could not be checked. ${failure.message}`));
     } finally {
       this.#checking = false;
       $('workbench').dataset.checked = '';
