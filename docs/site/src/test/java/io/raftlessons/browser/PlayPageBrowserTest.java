@@ -399,6 +399,8 @@ class PlayPageBrowserTest {
     assertThat(page.locator("#logs tbody tr").allTextContents())
         .containsExactly("n1★11x1", "n2down11x1", "n311x1");
     picture("logs");
+    give("crash n1");
+    assertThat(page.locator("#logs td.m").count()).as("the marks of a crashed leader").isZero();
   }
 
   @Test

@@ -11,7 +11,7 @@ function logs(state, before, nodes, commands = {}) {
   const cuts = nodes.map(n => all[n].cut).filter(Boolean), indices = [...cuts, ...nodes.flatMap(n => all[n].list.map(x => x[0]))];
   const changes = n => (state[n].voterEntries || '').split(' ').filter(Boolean).map(Number);
   const hi = Math.max(1, ...indices), lo = Math.max(Math.min(hi, ...indices), hi - 9);
-  const lead = NODES.filter(n => (state[n] || {}).role === 'LEADER').sort((a, b) => state[b].currentTerm - state[a].currentTerm)[0];
+  const lead = NODES.filter(n => (state[n] || {}).role === 'LEADER' && !state[n].down).sort((a, b) => state[b].currentTerm - state[a].currentTerm)[0];
   let out = '<h2>Logs</h2><table class="logs"><thead><tr><th>';
   for (let i = lo; i <= hi + 1; i++) out += `<th scope="col">${i <= hi ? i : ''}`;
   for (let i = hi + 2; i < lo + 8; i++) out += '<th>';
