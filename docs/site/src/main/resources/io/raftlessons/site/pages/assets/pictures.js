@@ -1,15 +1,15 @@
 // Lets the reader enlarge the pictures of a text, and stop the animation.
 'use strict';
 
-/** The widest picture whose text stays readable when a phone scales it to its column, in pixels. */
-const MAX_SCALED_WIDTH = 500;
+/** Returns the smallest width at which the text of a picture is readable. Pictures of up to 500 pixels have a large font. */
+const readableWidth = ({naturalWidth}) => naturalWidth > 500 ? naturalWidth : Math.ceil(0.7 * naturalWidth);
 
 // A diagram is wider than a narrow column, so a click opens it in its full size.
 for (const picture of all('article img:not(a img)')) {
   const link = el('a', {href: picture.src, className: 'picture'});
   picture.replaceWith(link);
   link.append(picture);
-  picture.onload = () => link.classList.toggle('large', picture.naturalWidth > MAX_SCALED_WIDTH);
+  picture.onload = () => link.style.setProperty('--readable', `${readableWidth(picture)}px`);
   picture.onload();
 }
 
