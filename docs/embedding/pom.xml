@@ -34,11 +34,19 @@
       <version>2.0.20</version>
       <scope>runtime</scope>
     </dependency>
-    <!-- Only the ledger and its tests need the following libraries. -->
+    <!-- Only the ledger, the stores and their tests need the following libraries. -->
     <dependency>
       <groupId>org.xerial</groupId>
       <artifactId>sqlite-jdbc</artifactId>
       <version>3.53.4.0</version>
+    </dependency>
+    <!-- The contracts for a log store and a stable store. -->
+    <dependency>
+      <groupId>io.raftlessons</groupId>
+      <artifactId>lesson-02-replication</artifactId>
+      <version>0.20.0</version>
+      <type>test-jar</type>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
@@ -92,7 +100,7 @@
   <profiles>
     <profile>
       <!--
-        Checks the ledger with Error Prone and NullAway when the lessons are built with -Perrorprone.
+        Checks the ledger and the stores with Error Prone and NullAway, in a build with -Perrorprone.
         This profile needs the repository's .mvn/jvm.config, so delete the profile in your copy.
       -->
       <id>errorprone</id>
@@ -107,11 +115,12 @@
             <configuration>
               <includes>
                 <include>ledger/*.java</include>
+                <include>stores/*.java</include>
               </includes>
               <compilerArgs>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=ledger,io.raftlessons</arg>
+                <arg>-Xplugin:ErrorProne -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=ledger,stores,io.raftlessons</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>
