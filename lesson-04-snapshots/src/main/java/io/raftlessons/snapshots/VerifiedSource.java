@@ -119,8 +119,12 @@ final class VerifiedSource implements SnapshotSource {
 
     private void requireChecksum(long found) throws SnapshotDamagedException {
       if (found != meta.getChecksum()) {
-        String format = "a content with checksum %016x, and the meta says %016x";
-        throw damaged(String.format(Locale.ROOT, format, found, meta.getChecksum()));
+        throw damaged(
+            String.format(
+                Locale.ROOT,
+                "a content with checksum %016x, and the meta says %016x",
+                found,
+                meta.getChecksum()));
       }
     }
 
