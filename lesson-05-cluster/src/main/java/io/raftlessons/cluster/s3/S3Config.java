@@ -84,17 +84,6 @@ record S3Config(
     return "s3://" + bucket + " at " + endpoint;
   }
 
-  /** Returns a sentence to append to a failure if the endpoint names the bucket; otherwise "". */
-  String endpointAdvice() {
-    boolean namesBucket =
-        String.valueOf(endpoint.getPath()).replaceFirst("/$", "").endsWith("/" + bucket)
-            || String.valueOf(endpoint.getHost()).startsWith(bucket + ".s3");
-    return namesBucket
-        ? ". The endpoint contains the name of the bucket: set %s without the bucket"
-            .formatted(Settings.S3_ENDPOINT_URL.name())
-        : "";
-  }
-
   /**
    * Returns a new client, which the caller closes.
    *

@@ -329,6 +329,15 @@ public final class S3ObjectStore implements ObjectStore {
 
   @Override
   public List<String> list(String prefix) throws ObjectStoreException {
+    try {
+      return keys(prefix);
+    } catch (ObjectStoreException.NotFound e) {
+      // This 404 comes from a router or a wrong address. A restore would skip a missing snapshot.
+      throw new ObjectStoreException(Reasons.of(e), e.getCause());
+    }
+  }
+
+  private List<String> keys(String prefix) throws ObjectStoreException {
     return call(
         prefix,
         client ->
@@ -366,14 +375,7 @@ public final class S3ObjectStore implements ObjectStore {
     int status = e.statusCode();
     String message =
         String.format(
-            Locale.ROOT,
-            "%s in %s (%s): %d %s%s",
-            key,
-            config.location(),
-            route,
-            status,
-            reason(e),
-            config.endpointAdvice());
+            Locale.ROOT, "%s in %s (%s): %d %s", key, config.location(), route, status, reason(e));
     if (status == 413 || code(e).equals("EntityTooLarge")) {
       return new ObjectStoreException(
           message
@@ -382,8 +384,8 @@ public final class S3ObjectStore implements ObjectStore {
     }
     if (e instanceof NoSuchBucketException) {
       return new ObjectStoreException(
-          "there is no bucket %s (%s, %s): create it, or configure another one%s"
-              .formatted(config.bucket(), config.location(), route, config.endpointAdvice()),
+          "there is no bucket %s (%s, %s): create it, or configure another one"
+              .formatted(config.bucket(), config.location(), route),
           e);
     }
     return switch (status) {

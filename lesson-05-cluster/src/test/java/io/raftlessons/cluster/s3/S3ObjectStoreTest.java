@@ -221,22 +221,11 @@ class S3ObjectStoreTest {
   }
 
   @Test
-  void failureSaysThatTheEndpointEndsWithTheBucket() {
-    serve(request -> answer(request, 404, ""));
-    URI endpoint = URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/bucket");
-    try (S3ObjectStore twice =
-        new S3ObjectStore(
-            new S3Config(
-                endpoint,
-                "us-east-1",
-                "bucket",
-                Optional.of(USER),
-                false,
-                S3Config.STALL_TIMEOUT))) {
-      assertThatExceptionOfType(ObjectStoreException.class)
-          .isThrownBy(() -> twice.list(""))
-          .withMessageContaining("aws-endpoint-url without the bucket");
-    }
+  void listingThatARouterAnswersWith404ReportsNoMissingObject() {
+    serve(request -> answer(request, 404, "404 page not found"));
+    assertThatExceptionOfType(ObjectStoreException.class)
+        .isThrownBy(() -> objects.list(""))
+        .isNotInstanceOf(ObjectStoreException.NotFound.class);
   }
 
   @Test
