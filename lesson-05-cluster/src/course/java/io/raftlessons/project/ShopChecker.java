@@ -45,7 +45,7 @@ public final class ShopChecker {
   }
 
   /** Runs a check. If a story fails, the result tells a shortened form of it. */
-  public Optional<Failure> check(int number) {
+  public Optional<ShopFailure> check(int number) {
     if (number == REPLICAS) {
       return checkReplicas();
     } else if (number == GROWTH) {
@@ -72,7 +72,7 @@ public final class ShopChecker {
 
   /** A story that is ready to be played. */
   public interface Replay {
-    Optional<Failure> play(Consumer<String> echo);
+    Optional<ShopFailure> play(Consumer<String> echo);
   }
 
   private static ShopStory story(int number) {
@@ -83,19 +83,19 @@ public final class ShopChecker {
     return processes.get().get();
   }
 
-  private Optional<Failure> play(ShopStory story) {
+  private Optional<ShopFailure> play(ShopStory story) {
     return story.play(this::newShop, line -> {});
   }
 
   /** Only the shop knows its commands, so the logs are parts of one that a story has produced. */
-  private Optional<Failure> checkReplicas() {
+  private Optional<ShopFailure> checkReplicas() {
     List<Command> log = new ArrayList<>();
     Script script =
         Scripts.random(new Random(REPLICAS), REPLICA_ROUNDS).then(run -> log.addAll(run.log()));
     return play(new ShopStory(REPLICAS, script.moves())).or(() -> compareReplicas(log));
   }
 
-  private Optional<Failure> compareReplicas(List<Command> log) {
+  private Optional<ShopFailure> compareReplicas(List<Command> log) {
     Supplier<Shop> shops = processes.get();
     try {
       StateMachineCheck.ofLogs(
@@ -112,7 +112,7 @@ public final class ShopChecker {
           new ArrayList<>(
               List.of("  State machines without a server apply these commands of your shop:"));
       lines.stream().filter(line -> line.startsWith("  ")).forEach(line -> story.add("  " + line));
-      return Optional.of(new Failure(Requirement.EQUAL_REPLICAS, story, lines.get(0)));
+      return Optional.of(new ShopFailure(Requirement.EQUAL_REPLICAS, story, lines.get(0)));
     }
   }
 
@@ -120,7 +120,7 @@ public final class ShopChecker {
    * Compares the largest early snapshot with the smallest late one, since a shop may tidy up
    * rarely.
    */
-  private Optional<Failure> checkGrowth() {
+  private Optional<ShopFailure> checkGrowth() {
     List<Long> sizes = new ArrayList<>();
     Script script = new Script();
     for (int period = 0; period < 3 * FIRST_PERIODS; period++) {
@@ -130,7 +130,7 @@ public final class ShopChecker {
     return play(new ShopStory(GROWTH, script.moves())).or(() -> compareSizes(sizes));
   }
 
-  private static Optional<Failure> compareSizes(List<Long> sizes) {
+  private static Optional<ShopFailure> compareSizes(List<Long> sizes) {
     long early = Collections.max(sizes.subList(0, FIRST_PERIODS));
     long late = Collections.min(sizes.subList(2 * FIRST_PERIODS, sizes.size()));
     if (late <= early + ALLOWED_GROWTH) {
@@ -151,7 +151,7 @@ public final class ShopChecker {
                 2 * calls,
                 late));
     return Optional.of(
-        new Failure(
+        new ShopFailure(
             Requirement.SMALL_SNAPSHOT,
             story,
             "The snapshot has grown, although the shop has sold nothing."));

@@ -28,7 +28,7 @@ final class ShopStory {
    *
    * @param echo receives each event when it happens
    */
-  Optional<Failure> play(Supplier<Shop> shops, Consumer<String> echo) {
+  Optional<ShopFailure> play(Supplier<Shop> shops, Consumer<String> echo) {
     Narrator narrator = new Narrator(echo);
     ShopRun run;
     try {
@@ -39,12 +39,13 @@ final class ShopStory {
       throw ours;
     } catch (Throwable thrown) { // The student's code may throw anything.
       return Optional.of(
-          new Failure(Requirement.ANSWERS, narrator.until(Exchange.NEVER), whyStopped(thrown)));
+          new ShopFailure(Requirement.ANSWERS, narrator.until(Exchange.NEVER), whyStopped(thrown)));
     }
     return run.firstBreach()
         .map(
             breach ->
-                new Failure(breach.requirement(), narrator.until(breach.time()), breach.finding()));
+                new ShopFailure(
+                    breach.requirement(), narrator.until(breach.time()), breach.finding()));
   }
 
   private static String whyStopped(Throwable thrown) {

@@ -9,8 +9,8 @@ import io.raftlessons.course.exercise.OwnClass;
 import io.raftlessons.course.lab.LessonCommand;
 import io.raftlessons.course.play.PlayServer;
 import io.raftlessons.course.testrun.TestTimeLimit;
-import io.raftlessons.project.Failure;
 import io.raftlessons.project.ShopChecker;
+import io.raftlessons.project.ShopFailure;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -58,7 +58,7 @@ public final class ProjectCommand implements LessonCommand {
     out.println("Running your shop through " + ShopChecker.CHECKS + " checks ...");
     for (int number = 1; number <= ShopChecker.CHECKS; number++) {
       int current = number;
-      Optional<Failure> failure = withHiddenPrints(() -> checker.check(current));
+      Optional<ShopFailure> failure = withHiddenPrints(() -> checker.check(current));
       if (failure.isPresent()) {
         out.println("\nCheck " + number + " fails:\n");
         failure.get().story().forEach(out::println);
@@ -78,7 +78,7 @@ public final class ProjectCommand implements LessonCommand {
       throws InterruptedException {
     Optional<ShopChecker.Replay> replay =
         withHiddenPrints(() -> checker.replay(number, !TestTimeLimit.isDebugged()));
-    Optional<Failure> failure =
+    Optional<ShopFailure> failure =
         unlessBlocked(
             () -> replay.isPresent() ? replay.get().play(out::println) : checker.check(number));
     if (failure.isEmpty()) {
@@ -92,7 +92,7 @@ public final class ProjectCommand implements LessonCommand {
     return false;
   }
 
-  private static void printFinding(Failure failure, PrintStream out) {
+  private static void printFinding(ShopFailure failure, PrintStream out) {
     out.println("\n" + failure.finding());
     out.println("This breaks requirement " + failure.requirement().inWords() + " (" + PAGE + ")");
   }

@@ -8,4 +8,4 @@ import java.util.List;
  * @param story the events that lead to the finding, one in a line
  * @param finding what is wrong at the end of the story. It never names a cure
  */
-public record Failure(Requirement requirement, List<String> story, String finding) {}
+public record ShopFailure(Requirement requirement, List<String> story, String finding) {}
