@@ -26,7 +26,8 @@ public final class GradeSubmission {
     Lesson lesson = Lesson.current();
     Grader grader = new Grader(lesson, sandbox, Grader.Limits.usual());
     boolean hasScore =
-        new GradescopeRun(grader, Track.chosen(lesson), budget, sandbox.inWords(), Path.of(args[1]))
+        new GradescopeRun(
+                grader, Track.required(lesson), budget, sandbox.inWords(), Path.of(args[1]))
             .grade(Path.of(args[0]), Files.createTempDirectory("submission"));
     if (!hasScore) {
       throw new IOException(

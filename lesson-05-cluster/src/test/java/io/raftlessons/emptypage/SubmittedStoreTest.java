@@ -147,6 +147,7 @@ class SubmittedStoreTest {
   @Test
   void failureOfTheGraderLeavesTheScoreEmptyAndFailsTheCommand() throws Exception {
     submit("ann", RaftLesson.INGRESS, "Ingress");
+    System.setProperty("grade.track", "exercises");
     System.setProperty("grade.heap", "512MB");
     assertThatThrownBy(this::grade)
         .isInstanceOf(CommandFailedException.class)
@@ -155,6 +156,26 @@ class SubmittedStoreTest {
         .content()
         .containsSubsequence(
             ",\"\",\"Your own ingress: not graded: ", "Your own archive: 0 points");
+  }
+
+  @Test
+  void eachTrackHasItsOwnColumnAndKeepsTheResultsOfTheOther() throws Exception {
+    write("ann_101_1_MyIngress.java", PACKAGE + "class MyIngress {}");
+    write("ann_101_2_MyRaft.java", PACKAGE + "class MyRaft {}");
+    grade();
+    assertThat(root.resolve("out/canvas.csv")).as("the track is unclear").doesNotExist();
+
+    for (String track : List.of("own_raft", "ingress_archive")) {
+      System.setProperty("grade.track", track);
+      grade();
+    }
+
+    assertThat(root.resolve("out-own_raft/canvas.csv"))
+        .content()
+        .contains("\"Lesson 5: Your own Raft\"");
+    assertThat(root.resolve("out/canvas.csv"))
+        .content()
+        .contains("\"Lesson 5: Your own ingress and archive\"");
   }
 
   @Test

@@ -118,7 +118,8 @@ public final class ExerciseFiles {
     return false;
   }
 
-  private static List<SourceFile> starters(StudentPart part, List<SourceFile> all)
+  /** Returns the versions of a class that still have the code of its starter. */
+  public static List<SourceFile> starters(StudentPart part, List<SourceFile> all)
       throws IOException {
     List<String> starter = new SourceFile(part.file(), Starter.of(part)).tokens();
     return versionsOf(part, all).stream().filter(file -> file.tokens().equals(starter)).toList();

@@ -18,6 +18,13 @@ public final class FileChoice {
 
   private final List<String> notes = new ArrayList<>();
 
+  private final List<SourceFile> passedOver = new ArrayList<>();
+
+  /** Returns the versions whose text was not chosen, also where no choice was possible. */
+  public List<SourceFile> passedOver() {
+    return List.copyOf(passedOver);
+  }
+
   /** Returns a sentence for each choice between different texts. */
   public List<String> notes() {
     return notes.stream().distinct().toList();
@@ -48,6 +55,7 @@ public final class FileChoice {
     left = prefer(left, SourceFile::hasPlainName);
     left = withFewest(left, FileChoice::zipsAround);
     SourceFile chosen = left.get(0);
+    versions.stream().filter(file -> !file.text().equals(chosen.text())).forEach(passedOver::add);
     List<String> equallyGood = pathsOfOtherTexts(chosen, left);
     if (!equallyGood.isEmpty()) {
       throw new RefusedFilesException(

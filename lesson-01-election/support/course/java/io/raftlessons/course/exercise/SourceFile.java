@@ -79,6 +79,16 @@ public record SourceFile(String path, String text) {
     return root.lookingAt() ? root.group() : "";
   }
 
+  /** Returns whether the file lies where a clone has the course's own classes. */
+  public boolean isAmongOurSources() {
+    return !sourceRoot().isEmpty() && !isInExerciseRoot();
+  }
+
+  /** Returns whether another text has the same code. Comments and layout are ignored. */
+  public boolean hasCodeOf(String other) {
+    return tokens().equals(new JavaTokens(other).until(""));
+  }
+
   boolean isInExerciseRoot() {
     return sourceRoot().endsWith(EXERCISE_ROOT);
   }

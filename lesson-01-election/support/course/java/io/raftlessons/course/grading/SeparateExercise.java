@@ -2,6 +2,7 @@ package io.raftlessons.course.grading;
 
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.StudentImplementation;
+import io.raftlessons.course.exercise.SourceFile;
 import io.raftlessons.course.steps.ChapterStep;
 import java.io.IOException;
 import java.util.List;
@@ -32,6 +33,16 @@ public interface SeparateExercise {
 
   /** Returns the parts, which have 100 points together. */
   List<Part> parts();
+
+  /** Returns the names of all files that a complete solution has in a lesson, without helpers. */
+  default List<String> files(Lesson lesson) {
+    return parts().stream().map(Part::file).toList();
+  }
+
+  /**
+   * Returns whether one of the {@link #files} has only the code with which a lesson hands it out.
+   */
+  boolean isStarter(SourceFile file, Lesson lesson) throws IOException;
 
   /** Returns the texts of the source files from which any student may start in a lesson. */
   default List<String> givenCode(Lesson lesson) throws IOException {

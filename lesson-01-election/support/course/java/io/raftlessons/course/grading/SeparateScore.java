@@ -61,7 +61,13 @@ public record SeparateScore(
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return failed(Colour.BROKEN, "the grading was interrupted");
-    } catch (UsageException | CompilerErrors ofStudent) {
+    } catch (CompilerErrors errors) {
+      // The files lie in a temporary directory, whose name means nothing to the student.
+      String lines =
+          String.valueOf(errors.getMessage())
+              .replaceAll("(?m)^.*[/\\\\](?=\\w+\\.java:\\d+: )", "");
+      return new Outcome(JOB, Colour.RED, 0, lines, Grade.notRun(JOB, "not graded"));
+    } catch (UsageException ofStudent) {
       return failed(Colour.RED, String.valueOf(ofStudent.getMessage()));
     } catch (IOException | RuntimeException | Error e) {
       // Without an outcome, the grader would wait until the time limit.
@@ -116,10 +122,16 @@ public record SeparateScore(
     return new SeparateScore(exercise.key(), grade.clean(), report, "", figures);
   }
 
-  /** Returns 0 points, with the reason as the report and as the note. */
+  /**
+   * Returns 0 points with the reason. A reason of several lines, such as the errors of the
+   * compiler, stands whole in the report, and its first line is the note.
+   */
   public static SeparateScore notGraded(SeparateExercise exercise, Part part, String why) {
-    String line = part.title() + ": 0 points, not graded: " + why;
-    return new SeparateScore(exercise.key(), 0, List.of(line), why);
+    List<String> lines = why.lines().toList();
+    String first = lines.isEmpty() ? "" : lines.get(0);
+    List<String> report = new ArrayList<>(lines.size() > 1 ? lines : List.of());
+    report.add(part.title() + ": 0 points, not graded: " + first);
+    return new SeparateScore(exercise.key(), 0, report, first);
   }
 
   /** Returns the score of a part that the submission does not contain. */

@@ -62,6 +62,24 @@ final class CanvasFiles {
     return true;
   }
 
+  /** Returns the names of two files that look like the code of two students; otherwise nothing. */
+  static List<String> ofTwoStudents(List<String> names) {
+    Map<Owner, String> examples = new LinkedHashMap<>();
+    for (String file : names) {
+      Matcher name = NAME.matcher(file);
+      if (name.matches() && (file.endsWith(".java") || SubmittedFiles.isZip(file))) {
+        Owner owner = new Owner(name.group("name"), name.group("id"));
+        for (Map.Entry<Owner, String> other : examples.entrySet()) {
+          if (owner.mayBeClassmateOf(other.getKey())) {
+            return List.of(other.getValue(), file);
+          }
+        }
+        examples.putIfAbsent(owner, file);
+      }
+    }
+    return List.of();
+  }
+
   List<SubmissionFolder.Entry> submissions() throws IOException {
     List<SubmissionFolder.Entry> submissions = new ArrayList<>();
     for (Map.Entry<Owner, List<Path>> owned : filesByOwner.entrySet()) {

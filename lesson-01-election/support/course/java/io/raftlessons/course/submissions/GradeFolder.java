@@ -4,7 +4,6 @@ import io.raftlessons.course.CommandFailedException;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.Section;
 import io.raftlessons.course.TextFile;
-import io.raftlessons.course.UsageException;
 import io.raftlessons.course.grading.Score;
 import io.raftlessons.course.grading.ScoreFiles;
 import io.raftlessons.course.grading.SeparateExercise;
@@ -24,7 +23,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -42,7 +43,8 @@ public final class GradeFolder {
    *
    * @param cells the cells before the one that names equal submissions, which may change with every
    *     further submission
-   * @param points the grade for Moodle and Canvas; empty if the grader has failed
+   * @param points the grade for Moodle and Canvas; empty if the grader has failed, or if a person
+   *     must decide the grade
    * @param separate the scores of the separate exercises that the student has handed in
    * @param failed why the grader has failed in a separate exercise, by the key of that exercise
    */
@@ -63,7 +65,7 @@ public final class GradeFolder {
   }
 
   private final Lesson lesson;
-  private final Track track;
+  private final Optional<Track> chosen;
   private final Path grades;
   private final PrintStream out;
   private final Roster roster;
@@ -73,6 +75,9 @@ public final class GradeFolder {
 
   /** The submissions on which the grader has failed, each with the reason. */
   private final List<String> failures = new ArrayList<>();
+
+  /** The submissions whose grade a person must decide, each with the reason. */
+  private final List<String> undecided = new ArrayList<>();
 
   /**
    * Creates a grader for one folder.
@@ -87,7 +92,7 @@ public final class GradeFolder {
     this.roster = roster;
     this.out = out;
     this.equalCode = equalCode;
-    track = Track.chosen(lesson);
+    chosen = Track.chosen(lesson);
     sandbox = Sandbox.best();
   }
 
@@ -106,28 +111,53 @@ public final class GradeFolder {
     out.println(sandbox.inWords());
     List<SubmissionFolder.Entry> all = SubmissionFolder.list(submissions, roster);
     roster.requireAStudent(all);
-    Files.createDirectories(grades);
-    if (submissions.toRealPath().startsWith(grades.toRealPath())) {
-      throw new UsageException(
-          submissions
-              + " is in "
-              + grades
-              + ". This directory is emptied first, so move the submissions elsewhere");
+    roster.requireOneSubmissionEach(all);
+    List<Track> tracks = Track.of(lesson);
+    List<Inventory> inventories = new ArrayList<>();
+    Set<String> begun = new TreeSet<>();
+    for (SubmissionFolder.Entry submission : all) {
+      Inventory inventory = Inventory.of(submission.files(), lesson, tracks);
+      SubmissionFolder.requireOneOwner(submission, inventory.paths(), roster);
+      inventories.add(inventory);
+      begun.addAll(inventory.begun());
     }
-    deleteAllIn(grades);
+    Optional<Track> track =
+        chosen.or(
+            () -> tracks.stream().filter(each -> begun.equals(Set.of(each.name()))).findFirst());
+    GradesDirectory.prepare(grades, track, submissions, out);
+    if (chosen.isEmpty() && track.isPresent()) {
+      out.println(
+          "The grade is the score of the track "
+              + track.get().name()
+              + ", because the submissions have worked on no other.");
+    }
     if (all.isEmpty()) {
       out.println(submissions + " is empty: there is nothing to grade");
     }
     writeTables();
     Grader grader = new Grader(lesson, sandbox, Grader.Limits.usual());
-    for (SubmissionFolder.Entry submission : all) {
-      rows.add(gradeOne(grader, submission));
+    for (int i = 0; i < all.size(); i++) {
+      String doubt = track.map(inventories.get(i)::doubt).orElse("");
+      rows.add(gradeOne(grader, all.get(i), track.orElse(Track.EXERCISES), doubt));
       writeTables();
     }
-    writeImports();
+    if (track.isPresent()) {
+      writeImports(track.get());
+    }
     printGuesses(all);
     equalCode.warnings().forEach(out::println);
     out.println(grades.resolve("grades.csv").toAbsolutePath());
+    if (track.isEmpty() && !all.isEmpty()) {
+      out.printf(
+          "There is no file for Moodle or Canvas, because the submissions have worked on %s. Choose the grade with %s.%n",
+          begun.isEmpty() ? "no track of lesson " + lesson.number() : String.join(" and ", begun),
+          Track.options(lesson));
+    }
+    if (!undecided.isEmpty()) {
+      out.println(
+          "You must decide these grades. The files for Moodle and Canvas leave them out, and grades.csv has the computed points:");
+      undecided.forEach(line -> out.println("  " + line));
+    }
     if (!failures.isEmpty()) {
       throw new CommandFailedException(
           "The grader has failed on these submissions, and has left their points empty. Remove the cause and grade again, or grade them by hand:\n"
@@ -145,7 +175,12 @@ public final class GradeFolder {
     }
   }
 
-  private Row gradeOne(Grader grader, SubmissionFolder.Entry submission)
+  /**
+   * Grades one submission, and writes its reports.
+   *
+   * @param doubt why a person must decide the grade; "" if nobody must
+   */
+  private Row gradeOne(Grader grader, SubmissionFolder.Entry submission, Track track, String doubt)
       throws IOException, InterruptedException {
     String name = submission.name();
     Path work = Files.createTempDirectory("submission");
@@ -153,7 +188,7 @@ public final class GradeFolder {
       Score score = grader.grade(name, submission.files(), work);
       Optional<Hunt.Result> hunt = grader.hunt(work);
       Map<String, String> failed = new TreeMap<>();
-      List<SeparateScore> separate = gradeSeparately(grader, work, failed);
+      List<SeparateScore> separate = gradeSeparately(grader, track, work, failed);
       failed.forEach((key, why) -> failures.add(name + ", only " + key + ": " + why));
       Path directory = Files.createDirectories(FileNames.resolve(grades, name));
       keepFiles(name, work, directory);
@@ -177,7 +212,10 @@ public final class GradeFolder {
         out.println(text.get(0));
         separate.forEach(each -> out.println("  " + each.summary()));
       }
-      return row(submission, score, parts, failed);
+      if (!doubt.isEmpty()) {
+        undecided.add(name + " (" + parts.grade() + " points): " + doubt);
+      }
+      return row(submission, score, parts, failed, doubt);
     } catch (IOException | RuntimeException e) {
       // A problem with one submission must not prevent the grading of the others.
       out.println(name + ": not graded: " + e);
@@ -201,7 +239,8 @@ public final class GradeFolder {
    * @param failed receives the reason for each such failure and the points of the other parts, by
    *     the key of the exercise
    */
-  private List<SeparateScore> gradeSeparately(Grader grader, Path work, Map<String, String> failed)
+  private List<SeparateScore> gradeSeparately(
+      Grader grader, Track track, Path work, Map<String, String> failed)
       throws IOException, InterruptedException {
     List<SeparateScore> scores = new ArrayList<>();
     for (SeparateExercise exercise : grader.separateExercises()) {
@@ -234,25 +273,31 @@ public final class GradeFolder {
       SubmissionFolder.Entry submission,
       Score score,
       SubmissionReport parts,
-      Map<String, String> failed) {
+      Map<String, String> failed,
+      String doubt) {
     List<Object> cells = new ArrayList<>(List.of(submission.name(), score.points()));
     for (Section section : Section.values()) {
       cells.add(score.points(section));
     }
     cells.add(parts.hunt().map(Hunt.Result::points).orElse(0));
-    cells.add(note(submission, score));
-    return new Row(submission, cells, OptionalInt.of(parts.grade()), parts.separate(), failed);
+    cells.add(note(submission, score, parts, doubt));
+    OptionalInt grade = doubt.isEmpty() ? OptionalInt.of(parts.grade()) : OptionalInt.empty();
+    return new Row(submission, cells, grade, parts.separate(), failed);
   }
 
   /** Returns why the score is limited, why tests were not run, and what is wrong with the files. */
-  private static String note(SubmissionFolder.Entry submission, Score score) {
+  private static String note(
+      SubmissionFolder.Entry submission, Score score, SubmissionReport parts, String doubt) {
     Stream<String> notRun =
         score.grades().values().stream()
             .filter(grade -> grade.state() == Grade.State.NOT_RUN)
             .map(Grade::why);
     Stream<String> guess = submission.guess().lines();
-    return Stream.of(guess, score.limit().stream(), notRun, score.warnings().stream())
+    Stream<String> ofDoubt = doubt.lines().map(why -> "you must decide the grade: " + why);
+    return Stream.of(ofDoubt, guess, score.limit().stream(), notRun, score.warnings().stream())
         .flatMap(notes -> notes)
+        .filter(note -> !doubt.contains(note))
+        .filter(note -> !(parts.showsOnlySeparateExercise() && note.startsWith(Submission.MISSING)))
         .distinct()
         .collect(Collectors.joining("; "));
   }
@@ -318,8 +363,8 @@ public final class GradeFolder {
     TextFile.writeLines(grades.resolve("leaderboard.csv"), csv);
   }
 
-  private void writeImports() throws IOException {
-    GradeImports imports = new GradeImports(lesson, Instant.now());
+  private void writeImports(Track track) throws IOException {
+    GradeImports imports = new GradeImports(lesson, track, Instant.now());
     List<String> unknown = new ArrayList<>();
     for (Row row : rows) {
       for (Map<String, String> student : roster.students(row.submission())) {
@@ -329,7 +374,8 @@ public final class GradeFolder {
       }
     }
     imports.write(grades);
-    if (roster.isGiven() && !imports.hasMoodle()) {
+    boolean hasGrade = rows.stream().anyMatch(row -> row.points().isPresent());
+    if (roster.isGiven() && hasGrade && !imports.hasMoodle()) {
       out.println(
           "There is no moodle.csv, because the roster identifies no graded student for Moodle. "
               + GradeImports.NEEDS);

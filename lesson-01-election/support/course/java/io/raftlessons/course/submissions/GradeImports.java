@@ -45,10 +45,12 @@ final class GradeImports {
    * @param time the time of the grading. Moodle does not replace a grade that was entered after
    *     this time
    */
-  GradeImports(Lesson lesson, Instant time) {
+  GradeImports(Lesson lesson, Track track, Instant time) {
     this.time = time.truncatedTo(ChronoUnit.SECONDS);
     moodle.add(line(MOODLE, "Grade", "Last modified (grade)"));
-    canvas.add(line(CANVAS, "Lesson " + lesson.number()));
+    // Canvas finds the assignment by this title, so the tracks of a lesson must not share it.
+    String subject = track.separate().map(exercise -> ": " + exercise.title()).orElse("");
+    canvas.add(line(CANVAS, "Lesson " + lesson.number() + subject));
     canvas.add(line(List.of("    Points Possible", "", "", "", ""), 100));
   }
 
@@ -92,7 +94,16 @@ final class GradeImports {
 
   /** Returns whether Moodle or Canvas can identify a student. */
   static boolean isKnown(Map<String, String> student) {
-    return isKnown(student, MOODLE) || isKnown(student, CANVAS);
+    return !ids(student).isEmpty();
+  }
+
+  /** Returns each value that identifies a student, in words such as "ID 12". */
+  static List<String> ids(Map<String, String> student) {
+    return columns().stream()
+        .filter(
+            column -> !AMBIGUOUS.contains(column) && !student.getOrDefault(column, "").isEmpty())
+        .map(column -> column + " " + student.get(column))
+        .toList();
   }
 
   private static boolean isKnown(Map<String, String> student, List<String> columns) {

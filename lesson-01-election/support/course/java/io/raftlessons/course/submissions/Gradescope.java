@@ -69,7 +69,7 @@ public final class Gradescope {
 
   public Gradescope(Lesson lesson) {
     this.lesson = lesson;
-    track = Track.chosen(lesson);
+    track = Track.required(lesson);
     root = lesson.directory().resolveSibling("").toAbsolutePath();
   }
 

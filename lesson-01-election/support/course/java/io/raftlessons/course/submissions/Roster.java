@@ -124,6 +124,31 @@ public final class Roster {
     }
   }
 
+  /**
+   * Checks that no student would get two grades.
+   *
+   * @throws UsageException if two submissions belong to the same student
+   */
+  void requireOneSubmissionEach(List<SubmissionFolder.Entry> submissions) {
+    Map<String, String> submissionsById = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    for (SubmissionFolder.Entry submission : submissions) {
+      for (Map<String, String> student : students(submission)) {
+        for (String id : GradeImports.ids(student)) {
+          String first = submissionsById.putIfAbsent(id, submission.name());
+          if (first != null && !first.equals(submission.name())) {
+            throw new UsageException(
+                "the student with %s has two submissions: '%s' and '%s'. %s one of them out of the folder"
+                    .formatted(
+                        id,
+                        first,
+                        submission.name(),
+                        file.map(table -> "Correct " + table + ", or move").orElse("Move")));
+          }
+        }
+      }
+    }
+  }
+
   /** Accepts a section although it identifies nobody, because rosters for 0.13 may have no more. */
   private boolean hasStudentOrSection(SubmissionFolder.Entry submission) {
     return students(submission).stream().anyMatch(GradeImports::isKnown)

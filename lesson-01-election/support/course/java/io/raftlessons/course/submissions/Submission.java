@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -126,19 +127,20 @@ public record Submission(
     try {
       for (Map.Entry<String, String> file : rule.solution(part.file(), all, choice).entrySet()) {
         write(root.resolve(file.getKey()), file.getValue());
-        SkipComment.gradedLabelIn(file.getValue(), lesson.number())
-            .ifPresent(
-                step ->
-                    notes.add(
-                        "skipped step "
-                            + step
-                            + ": the code up to that step comes from the reference"));
+        skipNote(file.getValue(), lesson).ifPresent(notes::add);
       }
       notes.addAll(choice.notes());
       write(part.notesFile(), String.join("\n", notes));
     } catch (RefusedFilesException twoVersions) {
       write(part.refusalFile(), String.valueOf(twoVersions.getMessage()));
     }
+  }
+
+  /** Returns a sentence if the text of a file says that the student has skipped a graded step. */
+  static Optional<String> skipNote(String text, Lesson lesson) {
+    return SkipComment.gradedLabelIn(text, lesson.number())
+        .map(
+            step -> "skipped step " + step + ": the code up to that step comes from the reference");
   }
 
   /** Returns a warning about missing files, and the notes. */

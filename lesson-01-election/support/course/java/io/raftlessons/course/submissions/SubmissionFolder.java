@@ -1,5 +1,6 @@
 package io.raftlessons.course.submissions;
 
+import io.raftlessons.course.UsageException;
 import io.raftlessons.runtime.DesktopFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,7 +36,8 @@ final class SubmissionFolder {
 
   /** The files of the grader, which lie beside the directories of the submissions' reports. */
   private static final List<String> TABLES =
-      List.of("grades.csv", "leaderboard.csv", "moodle.csv", "canvas.csv");
+      List.of(
+          "grades.csv", "leaderboard.csv", "moodle.csv", "canvas.csv", GradesDirectory.TRACK_FILE);
 
   /**
    * A submission.
@@ -101,6 +103,46 @@ final class SubmissionFolder {
         .sorted(visibleFirst.thenComparingInt(file -> file.group("name").length()))
         .forEachOrdered(file -> names.putIfAbsent(file.group("id"), file.group("name")));
     return names;
+  }
+
+  /**
+   * Checks that a submission is not itself a download from Moodle or Canvas.
+   *
+   * @param paths the paths of the submission's files, with slashes
+   * @throws UsageException if the paths name several students, and the roster names no such team
+   */
+  static void requireOneOwner(Entry submission, List<String> paths, Roster roster) {
+    List<String> names =
+        paths.stream()
+            .flatMap(path -> Stream.of(path.split("/")))
+            .filter(IS_HIDDEN.negate())
+            .distinct()
+            .toList();
+    List<String> two = ofTwoMoodleStudents(names);
+    // The files of a submission at the top of the folder were grouped already, by better evidence.
+    List<String> grouped = submission.files().stream().map(FileNames::of).toList();
+    if (two.isEmpty()) {
+      two =
+          CanvasFiles.ofTwoStudents(
+              names.stream().filter(name -> !grouped.contains(name)).toList());
+    }
+    if (!two.isEmpty() && roster.students(submission).size() < 2) {
+      throw new UsageException(
+          "%s holds the files of several students, such as '%s' and '%s'. Grade the folder that has those files, and unzip it first if it is a zip file. For a team, add --roster with a row for each member"
+              .formatted(submission.files().get(0), two.get(0), two.get(1)));
+    }
+  }
+
+  private static List<String> ofTwoMoodleStudents(List<String> names) {
+    List<Matcher> saved = names.stream().map(MOODLE::matcher).filter(Matcher::matches).toList();
+    return saved.stream()
+        .filter(
+            other ->
+                Stream.of("name", "id")
+                    .noneMatch(part -> other.group(part).equals(saved.get(0).group(part))))
+        .findFirst()
+        .map(other -> List.of(saved.get(0).group(), other.group()))
+        .orElse(List.of());
   }
 
   private static Entry moodleEntry(String name, String id) {

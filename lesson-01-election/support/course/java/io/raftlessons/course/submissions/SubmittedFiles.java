@@ -51,7 +51,7 @@ final class SubmittedFiles {
 
   private final List<SourceFile> javaFiles = new ArrayList<>();
 
-  /** The names of the files that are not in {@link #javaFiles}. */
+  /** The paths of the files that are not in {@link #javaFiles}. */
   private final List<String> unread = new ArrayList<>();
 
   /** A sentence for each file that is damaged or too large. */
@@ -84,9 +84,7 @@ final class SubmittedFiles {
       submitted.problems.add("the grader has read only the first " + MAX_FILES + " files");
     }
     if (submitted.javaFiles.isEmpty()) {
-      submitted.unread.stream()
-          .filter(OTHER_ARCHIVE.asPredicate())
-          .forEach(name -> submitted.problems.add(name + " cannot be opened. Hand in a zip file"));
+      submitted.problems.addAll(submitted.otherArchives());
     }
     if (submitted.javaFiles.isEmpty() && !submitted.problems.isEmpty()) {
       throw new RefusedFilesException(String.join("; ", submitted.problems()));
@@ -100,7 +98,29 @@ final class SubmittedFiles {
 
   /** Returns the names of all files, those of the Java files first. */
   List<String> names() {
-    return Stream.concat(javaFiles.stream().map(SourceFile::name), unread.stream()).toList();
+    return Stream.concat(
+            javaFiles.stream().map(SourceFile::name), unread.stream().map(SubmittedFiles::nameIn))
+        .toList();
+  }
+
+  /** Returns the paths of all files, with slashes. */
+  List<String> paths() {
+    return Stream.concat(javaFiles.stream().map(SourceFile::path), unread.stream())
+        .map(path -> path.replace('\\', '/'))
+        .toList();
+  }
+
+  static String nameIn(String path) {
+    return path.replaceAll(".*[/\\\\]", "");
+  }
+
+  /** Returns a sentence for each archive that is no zip file, except the package of a build. */
+  List<String> otherArchives() {
+    return paths().stream()
+        .filter(OTHER_ARCHIVE.asPredicate())
+        .filter(path -> !path.matches("(.*/)?target/[^/]+"))
+        .map(path -> nameIn(path) + " cannot be opened. Hand in a zip file")
+        .toList();
   }
 
   /** Returns why files were not read, for the first few of these files. */
@@ -224,7 +244,7 @@ final class SubmittedFiles {
 
   private void add(String path, InputStream in) throws IOException {
     files++;
-    String name = path.replaceAll(".*[/\\\\]", "");
+    String name = nameIn(path);
     if (SourceFile.nameOf(name).isPresent()) {
       byte[] bytes = in.readNBytes(SourceFile.MAX_BYTES + 1);
       javaBytes += bytes.length;
@@ -238,6 +258,6 @@ final class SubmittedFiles {
       }
       problems.add(name + " is larger than " + SourceFile.MAX_BYTES + " bytes");
     }
-    unread.add(name);
+    unread.add(path);
   }
 }

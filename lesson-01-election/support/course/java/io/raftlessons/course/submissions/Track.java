@@ -4,8 +4,10 @@ import io.raftlessons.course.Lesson;
 import io.raftlessons.course.UsageException;
 import io.raftlessons.course.grading.SeparateExercise;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The part of a submission whose points are the grade in Gradescope, Moodle and Canvas.
@@ -17,33 +19,63 @@ public record Track(Optional<SeparateExercise> separate) {
   static final Track EXERCISES = new Track(Optional.empty());
 
   private static final String OPTION = "grade.track";
-  private static final String DEFAULT = "exercises";
+  private static final String OF_EXERCISES = "exercises";
 
   /**
-   * Returns the track that the system property {@code grade.track} names.
+   * The name of the track of the student's own Raft, which lesson 1 leaves to lesson 2's grader.
+   */
+  static final String OWN_RAFT = "own_raft";
+
+  /** Returns the tracks that the grader of a lesson can grade. */
+  static List<Track> of(Lesson lesson) {
+    List<Track> tracks = new ArrayList<>(List.of(EXERCISES));
+    SeparateExercise.of(lesson).forEach(exercise -> tracks.add(new Track(Optional.of(exercise))));
+    return tracks;
+  }
+
+  /**
+   * Returns the track that the system property {@code grade.track} names; empty if it is not set.
    *
    * @throws UsageException if the lesson has no such track
    */
-  public static Track chosen(Lesson lesson) {
-    String name = System.getProperty(OPTION, DEFAULT);
-    if (name.equals(DEFAULT)) {
-      return EXERCISES;
+  static Optional<Track> chosen(Lesson lesson) {
+    String name = System.getProperty(OPTION);
+    Optional<Track> track =
+        of(lesson).stream().filter(each -> each.name().equals(name)).findFirst();
+    if (name != null && track.isEmpty()) {
+      throw new UsageException(
+          "track %s: lesson %s has no such score. Choose %s"
+              .formatted(
+                  name,
+                  lesson.number(),
+                  String.join(" or ", of(lesson).stream().map(Track::name).toList())));
     }
-    List<String> names = new ArrayList<>(List.of(DEFAULT));
-    for (SeparateExercise exercise : SeparateExercise.of(lesson)) {
-      if (exercise.key().equals(name)) {
-        return new Track(Optional.of(exercise));
-      }
-      names.add(exercise.key());
-    }
-    throw new UsageException(
-        "track %s: lesson %s has no such score. Choose %s"
-            .formatted(name, lesson.number(), String.join(" or ", names)));
+    return track;
+  }
+
+  /**
+   * Returns the chosen track of an autograder, which sees only one submission at a time.
+   *
+   * @throws UsageException if no track is chosen, or if the lesson has no such track
+   */
+  public static Track required(Lesson lesson) {
+    return chosen(lesson)
+        .orElseThrow(
+            () ->
+                new UsageException(
+                    "the autograder must know which score is the grade. Add " + options(lesson)));
+  }
+
+  /** Returns the options with which an instructor can choose a track of a lesson. */
+  static String options(Lesson lesson) {
+    Set<String> names = new LinkedHashSet<>(List.of(OF_EXERCISES, OWN_RAFT));
+    of(lesson).forEach(track -> names.add(track.name()));
+    return "--track " + String.join(" or --track ", names);
   }
 
   /** Returns the value of {@code grade.track} that chooses this track. */
   String name() {
-    return separate.map(SeparateExercise::key).orElse(DEFAULT);
+    return separate.map(SeparateExercise::key).orElse(OF_EXERCISES);
   }
 
   boolean isSeparate() {

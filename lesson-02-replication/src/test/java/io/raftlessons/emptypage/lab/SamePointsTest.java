@@ -139,6 +139,7 @@ class SamePointsTest {
 
     assertThat(labRaft())
         .contains("100 of 100", "warning: MyRaft.java:1 ", "'package io.raftlessons.emptypage;'");
+    System.setProperty("grade.track", "own_raft");
     Path results = root.resolve("results.json");
     GradeSubmission.main(new String[] {handedIn.toString(), results.toString()});
     assertThat(results)

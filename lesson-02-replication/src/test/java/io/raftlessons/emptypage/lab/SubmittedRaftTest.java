@@ -88,7 +88,12 @@ class SubmittedRaftTest {
     assertThat(rows.get(4)).contains(",0,\"MyRaft uses io.raftlessons.emptypage.PlainRaft");
     assertThat(rows.get(5)).contains("cannot find symbol");
     assertThat(rows.get(6)).contains(",0,\"MyRaft.java must begin with 'package");
-    assertThat(rows.get(7)).endsWith(",\"\",\"\",\"\"");
+    assertThat(rows.get(7))
+        .endsWith(",0,\"the submission has no MyRaft.java with the package of this lesson\"");
+    assertThat(rows).noneMatch(row -> row.contains("MyReplication"));
+    assertThat(Files.readAllLines(root.resolve("out/e-broken/report.txt")))
+        .anyMatch(line -> line.matches("MyRaft.java:\\d+: error: cannot find symbol"))
+        .anyMatch(line -> line.matches(" +\\^"));
     assertThat(root.resolve("out/b-forgets/report.txt"))
         .content()
         .containsSubsequence(
@@ -110,6 +115,7 @@ class SubmittedRaftTest {
   @Tag("slow")
   @Tag("release")
   void gradescopeShowsTheScoreOfMyRaftAndKeepsThatOfTheLesson() throws Exception {
+    System.setProperty(TRACK, "exercises");
     Path results = root.resolve("results.json");
     GradeSubmission.main(new String[] {submit("a", CLEAR, CLEAR).toString(), results.toString()});
     assertThat(Files.readString(results).replaceAll("\\s", ""))
@@ -121,8 +127,7 @@ class SubmittedRaftTest {
   @Test
   @Tag("slow")
   @Tag("release")
-  void chosenTrackMakesThePointsOfMyRaftTheGrade() throws Exception {
-    System.setProperty(TRACK, "own_raft");
+  void pointsOfMyRaftAreTheGradeIfNobodyHasWorkedOnTheExercises() throws Exception {
     Path jane = Files.createDirectories(root.resolve("in/Jane Doe_1_assignsubmission_file"));
     Files.writeString(jane.resolve("MyRaft.java"), ElectionStep.oursAsMyRaft());
     submit("Tom Roe_2_assignsubmission_file", "emptypage;", "emptypage.lesson3;");
@@ -131,11 +136,12 @@ class SubmittedRaftTest {
     assertThat(root.resolve("out/moodle.csv"))
         .content()
         .containsPattern("Jane Doe.*,30,")
-        .containsPattern("Tom Roe.*,0,");
+        .doesNotContain("Tom Roe");
     assertThat(root.resolve("out/grades.csv"))
         .content()
         .contains("has no MyRaft.java with the package of this lesson");
 
+    System.setProperty(TRACK, "own_raft");
     Path results = root.resolve("results.json");
     GradeSubmission.main(new String[] {jane.toString(), results.toString()});
     assertThat(Files.readString(results).replaceAll("\\s", ""))

@@ -2,6 +2,7 @@ package io.raftlessons.emptypage.lab;
 
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.TextFile;
+import io.raftlessons.course.exercise.SourceFile;
 import io.raftlessons.course.grading.SeparateExercise;
 import io.raftlessons.course.grading.SeparateScore;
 import io.raftlessons.course.steps.ChapterStep;
@@ -32,6 +33,11 @@ public final class SubmittedIngressAndArchive implements SeparateExercise {
   @Override
   public List<Part> parts() {
     return CHAPTERS.stream().map(SubmittedRaft::partOf).toList();
+  }
+
+  @Override
+  public boolean isStarter(SourceFile file, Lesson lesson) {
+    return givenCode(lesson).stream().anyMatch(file::hasCodeOf);
   }
 
   @Override

@@ -3,6 +3,8 @@ package io.raftlessons.emptypage.lab;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.TextFile;
 import io.raftlessons.course.UsageException;
+import io.raftlessons.course.exercise.OwnRaftFiles;
+import io.raftlessons.course.exercise.SourceFile;
 import io.raftlessons.course.grading.SeparateExercise;
 import io.raftlessons.course.grading.SeparateScore;
 import io.raftlessons.course.grading.SubmittedParts;
@@ -19,7 +21,13 @@ import java.util.Optional;
 public final class SubmittedRaft implements SeparateExercise {
   @Override
   public boolean belongsTo(Lesson lesson) {
-    return RaftLesson.rafts().stream().anyMatch(each -> each.directory().equals(lesson.name()));
+    return raftOf(lesson).isPresent();
+  }
+
+  private static Optional<RaftLesson> raftOf(Lesson lesson) {
+    return RaftLesson.rafts().stream()
+        .filter(each -> each.directory().equals(lesson.name()))
+        .findFirst();
   }
 
   @Override
@@ -39,6 +47,27 @@ public final class SubmittedRaft implements SeparateExercise {
 
   static Part partOf(RaftLesson lesson) {
     return new Part(lesson.mainClass() + ".java", lesson.title());
+  }
+
+  @Override
+  public List<String> files(Lesson lesson) {
+    return raftOf(lesson).orElseThrow().classes().stream()
+        .map(type -> "My" + type + ".java")
+        .toList();
+  }
+
+  /**
+   * Cannot recognize a copy of the student's own Raft of the lesson before, which counts as work.
+   */
+  @Override
+  public boolean isStarter(SourceFile file, Lesson lesson) throws IOException {
+    RaftLesson raft = raftOf(lesson).orElseThrow();
+    if (raft == RaftLesson.FIGURE_2) {
+      return !OwnRaftFiles.isChanged(file);
+    }
+    String ours = TextFile.readString(LessonStep.ours(raft.previous(), LessonStep.PLAIN_RAFT));
+    return StartingFiles.of(raft, Map.of(LessonStep.PLAIN_RAFT, ours)).values().stream()
+        .anyMatch(file::hasCodeOf);
   }
 
   /** Returns our solutions of the earlier lessons, which {@code ./lab raft start} hands out. */

@@ -23,7 +23,8 @@ public final class InstructorCommand {
               """
               Grades all submissions in a folder for this lesson. A submission is a directory, a zip file, or
               the files of one student from Moodle or Canvas. The results replace the contents of target/grades
-              in the lesson. A relative path starts at your working directory. See docs/teach/grading.md.
+              in the lesson. Without --track, the grade is the score that the submissions have worked on.
+              A relative path starts at your working directory. See docs/teach/grading.md.
               """,
               "0 if every submission was graded, even with 0 points, 1 if the grader failed",
               InstructorOption.ROSTER,
@@ -38,7 +39,7 @@ public final class InstructorCommand {
               "",
               """
               Writes target/gradescope.zip in this lesson, which is the autograder that you upload to
-              Gradescope. See docs/teach/grading.md.
+              Gradescope. The option --track is required. See docs/teach/grading.md.
               """,
               "0 if the file was written, 1 if writing failed",
               InstructorOption.TRACK),

@@ -8,7 +8,7 @@ enum InstructorOption {
   TRACK(
       "grade.track",
       Value.NAME,
-      "the score that is the grade: exercises (default), own_raft or ingress_archive"),
+      "the score that is the grade: exercises, own_raft or ingress_archive"),
   FIRST_SEED("sim.from", Value.SEED, "the seed with which the simulations start"),
   SEEDS("grade.seeds", Value.N, "the number of simulated runs"),
   SECONDS("grade.seconds", Value.N, "the time limit for each part of a submission"),

@@ -15,11 +15,16 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Grades folders whose submissions contain no code that can run, so that the tests are quick. */
@@ -27,6 +32,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("release")
 class GradeFolderTest {
   private static final String ZERO = ",0,0,0,0,0,0,";
+  private static final String TRACK = "grade.track";
+  private static final String DECIDE = "\"you must decide the grade: ";
 
   private static EqualCode equalCode;
 
@@ -37,6 +44,16 @@ class GradeFolderTest {
   @BeforeAll
   static void readTheReference() throws IOException {
     equalCode = new EqualCode(Lesson.current());
+  }
+
+  @BeforeEach
+  void chooseTheExercises() {
+    System.setProperty(TRACK, "exercises");
+  }
+
+  @AfterEach
+  void chooseNoTrack() {
+    System.clearProperty(TRACK);
   }
 
   private Path submission(String path, String text) throws IOException {
@@ -67,16 +84,22 @@ class GradeFolderTest {
             "student,points,rules,scenarios,simulation,exploration,hunt,note,equal_code",
             "\"'=1+2 \"\"Bob\"\".rar\""
                 + ZERO
-                + "\"'=1+2 \"\"Bob\"\".rar cannot be opened. Hand in a zip file\",\"\"",
+                + DECIDE
+                + "=1+2 \"\"Bob\"\".rar cannot be opened. Hand in a zip file\",\"\"",
             "\"broken.zip\""
                 + ZERO
-                + "\"broken.zip cannot be unzipped: it is damaged, or has a password or an unusual compression (zip END header not found)\",\"\"",
+                + DECIDE
+                + "broken.zip cannot be unzipped: it is damaged, or has a password or an unusual compression (zip END header not found)\",\"\"",
             "\"empty\"" + ZERO + "\"missing: MyElection.java\",\"\"",
             "\"versions\""
                 + ZERO
-                + "\"there are two versions of MyElection.java: a/MyElection.java and"
+                + DECIDE
+                + "there are two versions of MyElection.java: a/MyElection.java and"
                 + " b/MyElection.java. Remove one of them\",\"\"",
-            "\"wrong name\"" + ZERO + "\"missing: MyElection.java; found: Election.java\",\"\"");
+            "\"wrong name\""
+                + ZERO
+                + DECIDE
+                + "Election.java may be meant as MyElection.java, but has another name or package; missing: MyElection.java; found: Election.java\",\"\"");
     assertThat(directory.resolve("grades/versions/report.txt"))
         .content()
         .contains("two versions of MyElection.java");
@@ -167,7 +190,7 @@ class GradeFolderTest {
 
   @Test
   void rosterIdentifiesTheStudentOfASubmission() throws Exception {
-    submission("team-7.zip", "");
+    submission("team-7/notes.txt", "");
     submission("unknown/notes.txt", "");
     Path roster = directory.resolve("roster.csv");
     Files.writeString(roster, "submission;SIS Login ID;Student\nteam-7;jdoe;\"Doe; \"\"J\"\"\"\n");
@@ -192,13 +215,91 @@ class GradeFolderTest {
   @ParameterizedTest
   @ValueSource(strings = {"team", "team.zip"})
   void rosterWithOnlySectionsGivesGradesButNoTableForCanvas(String name) throws Exception {
-    submission("team.zip", "");
+    try (ZipOutputStream zip =
+        new ZipOutputStream(Files.newOutputStream(submission("team.zip", "")))) {
+      zip.putNextEntry(new ZipEntry("notes.txt"));
+    }
     Path roster = directory.resolve("roster.csv");
     Files.writeString(roster, "submission,Section\n" + name + ",A");
     assertThat(grade("grades.csv", Roster.read(roster))).hasSize(2);
     assertThat(directory.resolve("grades/canvas.csv")).doesNotExist();
     assertThat(console.toString(StandardCharsets.UTF_8))
         .contains("their students are unknown: team.zip", GradeImports.NEEDS);
+  }
+
+  @Test
+  void rosterThatGivesOneStudentTwoSubmissionsIsRejected() throws Exception {
+    submission("first/notes.txt", "");
+    submission("second/notes.txt", "");
+    Path roster =
+        Files.writeString(
+            directory.resolve("roster.csv"),
+            "submission,Email\nfirst,ann@example.org\nsecond,Ann@example.org");
+    assertThatThrownBy(() -> grade("grades.csv", Roster.read(roster)))
+        .isInstanceOf(UsageException.class)
+        .hasMessageContainingAll("two submissions", "'first' and 'second'", "roster.csv");
+    assertThat(directory.resolve("grades")).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "doejane_1234_1_MyElection.java, roetom_1235_2_MyElection.java",
+    "Jane Doe_1_assignsubmission_file/notes.txt, Tom Roe_2_assignsubmission_file/notes.txt"
+  })
+  void folderWithSeveralStudentsIsRejectedUnlessTheyAreATeam(String first, String second)
+      throws Exception {
+    submission("download/" + first, "1");
+    submission("download/" + second, "2");
+    assertThatThrownBy(() -> grade("grades.csv", Roster.none()))
+        .isInstanceOf(UsageException.class)
+        .hasMessageContaining("download holds the files of several students");
+
+    Path roster =
+        Files.writeString(directory.resolve("roster.csv"), "submission,ID\ndownload,1\ndownload,2");
+    assertThat(grade("grades.csv", Roster.read(roster))).hasSize(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "work.tar.gz",
+        "work.zip",
+        "myelection.java",
+        "MyElection.java.txt",
+        "Solution.java"
+      })
+  void gradeThatAPersonMustDecideHasNoRowForMoodleAndIsListedLast(String file) throws Exception {
+    submission("Jane Doe_1_assignsubmission_file/" + file, "text");
+    submission("Tom Roe_2_assignsubmission_file/notes.txt", "");
+
+    assertThat(grade("moodle.csv", Roster.none())).hasSize(2).last().asString().contains("Tom Roe");
+    assertThat(console.toString(StandardCharsets.UTF_8).lines())
+        .last()
+        .asString()
+        .startsWith("  Jane Doe_1 (0 points): " + file);
+    assertThat(directory.resolve("grades/grades.csv"))
+        .content()
+        .contains("\"Jane Doe_1\"" + ZERO + DECIDE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"MyRaft.java", "notes.txt"})
+  void folderWithoutWorkOnTheExercisesGetsNoImportFileWithoutATrack(String file) throws Exception {
+    chooseNoTrack();
+    submission("Jane Doe_1_assignsubmission_file/" + file, "class MyRaft {}");
+
+    assertThat(grade("grades.csv", Roster.none())).hasSize(2);
+    assertThat(directory.resolve("grades/moodle.csv")).doesNotExist();
+    assertThat(console.toString(StandardCharsets.UTF_8))
+        .contains("--track exercises or --track own_raft");
+  }
+
+  @Test
+  void autograderWithoutATrackIsRefused() {
+    chooseNoTrack();
+    assertThatThrownBy(() -> new Gradescope(Lesson.current()))
+        .isInstanceOf(UsageException.class)
+        .hasMessageContaining("Add --track exercises");
   }
 
   @Test
@@ -209,7 +310,7 @@ class GradeFolderTest {
 
   @Test
   void gradeAboveTheMaximumIsReducedOnlyForMoodle() throws IOException {
-    GradeImports imports = new GradeImports(Lesson.current(), Instant.EPOCH);
+    GradeImports imports = new GradeImports(Lesson.current(), Track.EXERCISES, Instant.EPOCH);
     imports.add(Map.of("ID", "1", "ID number", "2"), 112);
     imports.write(directory);
     assertThat(directory.resolve("moodle.csv")).content().contains("\"2\",\"\",100,");
