@@ -86,9 +86,24 @@ public final class OwnClassReport {
     Files.deleteIfExists(log);
     beginWithShownTest(List.of(step));
     StepResult result = checkStep(step);
-    StepList.alone(result, own.steps()).forEach(out);
+    // Under a debugger, the earlier steps would stop at the student's breakpoints.
+    boolean looksBack = result.state() == State.NEXT && !TestTimeLimit.isDebugged();
+    StepList.alone(result, own.steps(), looksBack ? openStepBefore(step) : Optional.empty())
+        .forEach(out);
     nameLog(out);
     return result.state() == State.PASSED;
+  }
+
+  /** Saves no failed test, because the debugger must begin with the one that the report shows. */
+  private Optional<ChapterStep> openStepBefore(ChapterStep step) throws IOException {
+    for (ChapterStep earlier : own.steps().subList(0, own.steps().indexOf(step))) {
+      for (Method method : tests.of(earlier)) {
+        if (!own.isWritten() || !failure(method.getDeclaringClass(), method).isEmpty()) {
+          return Optional.of(earlier);
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   private void nameLog(Consumer<String> out) throws IOException {

@@ -46,8 +46,10 @@ public final class StepList {
    * Returns the report on a step that was checked without the other steps.
    *
    * @param steps all steps of the student's class, in reading order
+   * @param open the first earlier step that does not pass either
    */
-  public static List<String> alone(StepResult result, List<ChapterStep> steps) {
+  public static List<String> alone(
+      StepResult result, List<ChapterStep> steps, Optional<ChapterStep> open) {
     String label = result.step().label();
     List<String> lines = new ArrayList<>(List.of(result.step().toString()));
     withPrints(result, List.of(result)).forEach(detail -> lines.add("  " + detail));
@@ -59,6 +61,14 @@ public final class StepList {
           default -> "does not pass";
         };
     lines.add("Step " + label + " " + verdict + ". This check changes no points.");
+    open.map(ChapterStep::label)
+        .map(
+            earlier ->
+                "The earlier step "
+                    + earlier
+                    + " is still open, and may be the cause. To check it: ./lab raft "
+                    + earlier)
+        .ifPresent(lines::add);
     offerNext(result.step(), steps).ifPresent(lines::add);
     if (result.state() != State.PASSED) {
       lines.add("For a hint about this step: ./lab hint raft " + label);

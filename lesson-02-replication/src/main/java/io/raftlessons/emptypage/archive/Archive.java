@@ -28,7 +28,8 @@ public interface Archive {
    * <p>There is one exception: if one object has rotted, the result may be an older undamaged
    * snapshot. The archive must have such a spare once two different snapshots have been confirmed
    * since the last damaged write. A snapshot does not count if the upload of a newer one began
-   * before its confirmation.
+   * before its confirmation. If an object rots and the next snapshot is confirmed, the archive must
+   * again have a spare, so a rotten snapshot does not count as one.
    *
    * <p>Another server's clean-up can delete objects while this method reads them. A newer snapshot
    * then exists, so list again or throw.

@@ -8,6 +8,7 @@ public interface Store {
   /** Applies a committed command that the store of any server has proposed. */
   void apply(String command);
 
+  /** Returns the state as a text. A store that has restored this text returns the same one. */
   String snapshot();
 
   void restore(String snapshot);

@@ -89,7 +89,10 @@ class StepReportTest {
     write(edit(blocked, "free && upToDate", "free"));
     assertThat(lab("5.3"))
         .containsSubsequence(
-            "Expected: s0 refuses a longer log", "Step 5.3 does not pass", "./lab hint raft 5.3");
+            "Expected: s0 refuses a longer log",
+            "Step 5.3 does not pass",
+            "The earlier step 5.2 is still open",
+            "./lab hint raft 5.3");
     assertThat(passed).isFalse();
     assertThat(root.resolve("raft.script")).hasContent(story);
   }
@@ -97,7 +100,18 @@ class StepReportTest {
   @Test
   void namedStepOfAnUngradedClassIsCheckedWhileItsFirstStepIsOpen() {
     assertThat(lab("7.2"))
-        .containsSubsequence("Chapter 7, step 2", "Write MyStorage.java first", "./lab raft 7.3");
+        .containsSubsequence(
+            "Chapter 7, step 2",
+            "Write MyStorage.java first",
+            "The earlier step 7.1 is still open",
+            "./lab raft 7.3");
+  }
+
+  @Test
+  void namedStepThatFailsAloneBlamesNoEarlierStep() throws IOException {
+    write(edit(after("step-5.3"), "free && upToDate", "free"));
+
+    assertThat(lab("5.3")).contains("Step 5.3 does not pass").doesNotContain("earlier step");
   }
 
   @Test

@@ -16,6 +16,9 @@ public final class ForgettingScripts {
   /** The number of sessions or keys with which a script measures the size of a snapshot. */
   private static final int MANY = 100;
 
+  /** A store that has shrunk keeps so few of them that a new hash table orders them differently. */
+  private static final int KEEPS_ONE_IN = 13;
+
   /** The moves of the servers before and after the stores forget something. */
   private record Setting(Consumer<StoreGroup> before, Consumer<StoreGroup> after) {}
 
@@ -59,17 +62,25 @@ public final class ForgettingScripts {
           new Script(Rule.STORE_SHRINKS.sentence(), group -> freesSessions(group, setting)));
       scripts.add(new Script(Rule.STORE_SHRINKS.sentence(), group -> freesKeys(group, setting)));
     }
+    scripts.add(
+        new Script(
+            Rule.EQUAL_SNAPSHOTS.sentence(), ForgettingScripts::equalsItsCopyAfterShrinking));
     return scripts;
   }
 
-  /** Returns the verdict of a stage, given that of its walks. A plain store keeps its verdict. */
+  /** Returns the verdict of a stage, given that of its walks. */
   static Verdict complete(Implementation implementation, Verdict ofWalks) {
     if (!ofWalks.goal().hasStore() || !ofWalks.passed()) {
       return ofWalks;
     }
     List<Script> scripts = all();
     List<Story> stories = new ArrayList<>();
-    scripts.forEach(script -> play(implementation, script.moves()).ifPresent(stories::add));
+    for (Script script : scripts) {
+      play(implementation, group -> playIfItForgets(group, script)).ifPresent(stories::add);
+    }
+    if (stories.isEmpty()) {
+      play(implementation, ForgettingScripts::equalsItsCopy).ifPresent(stories::add);
+    }
     if (stories.isEmpty()) {
       return ofWalks;
     }
@@ -79,13 +90,16 @@ public final class ForgettingScripts {
     return new Verdict(ofWalks.goal(), Optional.of(stories.get(0)), credit);
   }
 
+  private static void playIfItForgets(StoreGroup group, Script script) {
+    if (group.canForget()) {
+      script.moves().accept(group);
+    }
+  }
+
   private static Optional<Story> play(Implementation implementation, Consumer<StoreGroup> script) {
     List<String> moves = new ArrayList<>();
     try {
-      StoreGroup group = new StoreGroup(implementation, moves::add);
-      if (group.canForget()) {
-        script.accept(group);
-      }
+      script.accept(new StoreGroup(implementation, moves::add));
       return Optional.empty();
     } catch (BrokenRule broken) {
       String legend =
@@ -198,6 +212,34 @@ public final class ForgettingScripts {
     repeat(group, "calls of removeKey delete these keys.", i -> group.removeKey("k" + i));
     setting.after().accept(group);
     expectSize(group, size, "keys");
+  }
+
+  /** Tests any store, also one that cannot forget. */
+  public static void equalsItsCopy(StoreGroup group) {
+    grow(group);
+    group.compareWithRestoredCopy();
+  }
+
+  private static void equalsItsCopyAfterShrinking(StoreGroup group) {
+    grow(group);
+    group.inOneMove(
+        "Most of these keys are deleted, and most of these sessions expire.",
+        () -> {
+          for (int i = 1; i <= MANY; i++) {
+            if (i % KEEPS_ONE_IN != 0) {
+              delete(group, new Request(1_000 + i, 2, "PUT", "k" + i, ""));
+              group.removeSession(1_000 + i);
+            }
+          }
+        });
+    group.compareWithRestoredCopy();
+  }
+
+  private static void grow(StoreGroup group) {
+    repeat(
+        group,
+        "new clients each PUT a new key.",
+        i -> group.serve(new Request(1_000 + i, 1, "PUT", "k" + i, "x")));
   }
 
   private static void repeat(StoreGroup group, String line, IntConsumer move) {

@@ -274,6 +274,11 @@ public enum Rule {
       Kind.PROGRESS,
       "removeSession and removeKey free their memory on every server, and restore frees all that its snapshot lacks."),
 
+  /** Two servers upload the parts of one snapshot under the same names, so the parts can mix. */
+  EQUAL_SNAPSHOTS(
+      Kind.SAFETY,
+      "Equal states give equal snapshots, also on a server that has restored its state."),
+
   /** The cluster can reject the command of an expired session only if it knows that session. */
   PROPOSES_IN_REQUEST(Kind.SAFETY, "A ShrinkableStore proposes only in its method request."),
 

@@ -153,6 +153,23 @@ public final class StoreGroup {
     leader.leads = true;
   }
 
+  /** Restarts the leader from its snapshot, which must then have the same text as before. */
+  public void compareWithRestoredCopy() {
+    String before = leader.snapshot();
+    restartLeader();
+    String after = snapshotFor(leader + " takes another snapshot");
+    if (!after.equals(before)) {
+      int same = 0;
+      while (same < Math.min(before.length(), after.length())
+          && before.charAt(same) == after.charAt(same)) {
+        same++;
+      }
+      throw Rule.EQUAL_SNAPSHOTS.broken(
+          "The state has not changed, but after %s equal characters, the first snapshot has %s, and the second has %s.",
+          same, quoted(before.substring(same)), quoted(after.substring(same)));
+    }
+  }
+
   public void cutOffFollower() {
     moves.accept(follower + " has applied all commands so far, and is cut off.");
     isFollowerCutOff = true;

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Checks one step of a Raft, an ingress or an archive, as in {@code ./lab raft 5.3}. No other step
- * and no stage runs, so the saved points and the last story stay as they are.
+ * Checks one step of a Raft, an ingress or an archive, as in {@code ./lab raft 5.3}. No stage runs,
+ * so the saved points and the last story stay as they are.
  */
 record SingleStep(RaftLesson part, StepCheck check, DebuggerStart debugger) {
   /** Prints the report on the student's compiled classes, and returns whether the step passes. */
@@ -40,7 +40,23 @@ record SingleStep(RaftLesson part, StepCheck check, DebuggerStart debugger) {
     StepResult result = solution.checkStep(check);
     debugger.remember(result, solution);
     List<ChapterStep> steps = OurSteps.of(part);
-    StepList.alone(result, steps).forEach(out::println);
+    // Under a debugger, the earlier steps would stop at the student's breakpoints.
+    boolean looksBack = result.state() == StepResult.State.NEXT && !TestTimeLimit.isDebugged();
+    StepList.alone(result, steps, looksBack ? openStepBefore(steps, solution) : Optional.empty())
+        .forEach(out::println);
     return result.state() == StepResult.State.PASSED;
+  }
+
+  /**
+   * A script relies on the earlier steps, and would blame right lines if one of them is missing.
+   */
+  private Optional<ChapterStep> openStepBefore(List<ChapterStep> steps, LoadedSolution solution)
+      throws InterruptedException {
+    for (ChapterStep earlier : steps.subList(0, steps.indexOf(check.step()))) {
+      if (solution.checkStep(OurSteps.checkOf(earlier)).state() == StepResult.State.NEXT) {
+        return Optional.of(earlier);
+      }
+    }
+    return Optional.empty();
   }
 }

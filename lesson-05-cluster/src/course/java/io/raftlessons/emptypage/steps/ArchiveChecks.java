@@ -5,6 +5,7 @@ import static io.raftlessons.emptypage.archive.check.ArchiveScript.FOLLOWING;
 import static io.raftlessons.emptypage.archive.check.ArchiveScript.IDLE;
 import static io.raftlessons.emptypage.archive.check.ArchiveScript.LARGE;
 import static io.raftlessons.emptypage.archive.check.ArchiveScript.RETRYING;
+import static io.raftlessons.emptypage.archive.check.ArchiveScript.ROTTING;
 import static io.raftlessons.emptypage.archive.check.ArchiveScript.SHORT;
 import static io.raftlessons.emptypage.archive.check.ArchiveScript.SIMILAR_INDEXES;
 import static io.raftlessons.emptypage.archive.check.ArchiveScript.STEADY;
@@ -61,6 +62,7 @@ public final class ArchiveChecks implements ChapterChecks {
             this::bucketStaysSmall,
             this::deletesFailedUploads,
             this::keepsAWholeSpare,
+            this::takesNoRottenSpare,
             this::sparesOtherServers),
         step(5, "restore survives deletions", this::listsAgain));
   }
@@ -106,7 +108,7 @@ public final class ArchiveChecks implements ChapterChecks {
 
   private void restoresTheNewest(Scene scene) {
     String expected =
-        "restore reads all pages of the list, and takes the highest index that has a manifest.";
+        "restore finds the newest manifest on any page of the list, and can read what publish wrote.";
     expect(scene, runs(scene, SHORT).play(), expected);
     expect(scene, runs(scene, RETRYING).play(), expected);
     expect(scene, runs(scene, IDLE).play(), expected);
@@ -174,6 +176,12 @@ public final class ArchiveChecks implements ChapterChecks {
     expect(scene, runs(scene, SHORT).withRot().disturbPublish(Kind.CRASH), expected);
   }
 
+  private void takesNoRottenSpare(Scene scene) {
+    String expected = "publish reads and verifies the spare before it deletes anything older.";
+    expect(scene, runs(scene, ROTTING).withRot().play(), expected);
+    expect(scene, runs(scene, ROTTING).withRot().play(new ArchiveEvent(Kind.CRASH, 1)), expected);
+  }
+
   private void sparesOtherServers(Scene scene) {
     String expected =
         "publish deletes nothing newer than its spare, and expects listed objects to vanish.";
@@ -192,6 +200,8 @@ public final class ArchiveChecks implements ChapterChecks {
   }
 
   private static void expect(Scene scene, Optional<Story> failure, String expected) {
-    failure.ifPresent(story -> ShortStory.fail(scene, story, expected));
+    // A step leaves out the contents of the objects, which often explain the failure.
+    String whole = "The story of the stage shows what the objects contain: ./lab story 8";
+    failure.ifPresent(story -> ShortStory.fail(scene, story, expected, whole));
   }
 }

@@ -14,8 +14,12 @@ final class ShortStory {
 
   private ShortStory() {}
 
-  /** Ends the script with the moves of a story, and with the rule that the step is about. */
-  static void fail(Scene scene, Story story, String expected) {
+  /**
+   * Ends the script with the moves of a story, and with the rule that the step is about.
+   *
+   * @param notes further lines below what the checker has seen
+   */
+  static void fail(Scene scene, Story story, String expected, String... notes) {
     List<String> lines = lines(story.moves());
     // In any other run, the middle may have the one reply that explains the failure.
     boolean isRepetitive = story.moves().stream().anyMatch(move -> move.matches(GAP));
@@ -25,7 +29,9 @@ final class ShortStory {
       lines = lines.subList(lines.size() - LAST_LINES, lines.size());
     }
     lines.forEach(scene::move);
-    scene.expect(false, expected, story.seen().replace(". ", ".\n"));
+    List<String> seen = new ArrayList<>(List.of(story.seen().replace(". ", ".\n")));
+    seen.addAll(List.of(notes));
+    scene.expect(false, expected, String.join("\n", seen));
   }
 
   /**

@@ -3,6 +3,7 @@ package io.raftlessons.emptypage.steps;
 import io.raftlessons.course.Chapter;
 import io.raftlessons.emptypage.check.ForgettingScripts;
 import io.raftlessons.emptypage.check.Goal;
+import io.raftlessons.emptypage.check.Rule;
 import io.raftlessons.emptypage.check.StoreGroup;
 import io.raftlessons.emptypage.check.Words;
 import io.raftlessons.emptypage.store.Store.Request;
@@ -41,7 +42,8 @@ public final class StoreChecks implements ChapterChecks {
             "a snapshot keeps the values",
             this::snapshotHasAllValues,
             this::restoresAnEmptyStore,
-            this::restoreReplacesTheValues),
+            this::restoreReplacesTheValues,
+            this::restoredCopyHasTheSameSnapshot),
         step(
             3,
             "a retry counts once",
@@ -145,6 +147,11 @@ public final class StoreChecks implements ChapterChecks {
     String rule = "because restore replaces all values (writes, rule 4)";
     serve(scene, group, group.newGet("k"), "a", rule);
     serve(scene, group, group.newGet("other"), "", rule);
+  }
+
+  private void restoredCopyHasTheSameSnapshot(Scene scene) {
+    ForgettingScripts.equalsItsCopy(start(scene));
+    scene.endWith(Rule.EQUAL_SNAPSHOTS.sentence());
   }
 
   private void retryGetsTheFirstAnswer(Scene scene) {

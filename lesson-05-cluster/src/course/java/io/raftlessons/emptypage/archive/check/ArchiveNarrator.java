@@ -117,6 +117,11 @@ final class ArchiveNarrator {
     }
   }
 
+  void rots(String name, String damaged) {
+    words.markDamaged(damaged);
+    operations.add(new Operation("! The object " + name + " rots.", false, new BucketLines(words)));
+  }
+
   void ends(Outcome outcome) {
     Operation operation = running.remove(running.size() - 1);
     last = operation;

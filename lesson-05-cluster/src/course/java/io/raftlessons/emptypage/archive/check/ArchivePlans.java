@@ -101,6 +101,9 @@ final class ArchivePlans {
     listed.add(calm(ArchiveScript.SIMILAR_INDEXES, true));
     listed.add(calm(ArchiveScript.UNUSUAL, false));
     listed.add(calm(ArchiveScript.BILLION, false));
+    ArchivePlan rotting = calm(ArchiveScript.ROTTING, true);
+    listed.add(rotting);
+    listed.add(rotting.with(List.of(new ArchiveEvent(Kind.CRASH, 1))));
   }
 
   /** Returns a plan for each kind of event at each request of a calm run that it fits. */

@@ -52,6 +52,9 @@ final class ArchiveReferee {
   /** The value of {@link #confirmed} at the last loss of all disks that the archive survived. */
   private int survived;
 
+  /** The name of the last object that has rotted for good; "" if none has. */
+  private String rottedBefore = "";
+
   /** The restore that has broken a rule; null if none has. */
   private @Nullable Disaster disaster;
 
@@ -85,6 +88,16 @@ final class ArchiveReferee {
     damagedWrites.computeIfAbsent(index, unused -> new ArrayList<>()).add(damaged);
     cleanConfirmations = 0;
     newestAtDamage = newest;
+  }
+
+  /**
+   * Records that an object stays rotten. The spare takes the place of the confirmed snapshot, and
+   * the next confirmed snapshot must again have a whole one before it.
+   */
+  void objectRotsForGood(String name, SortedMap<String, String> objects) {
+    rottedBefore = name;
+    confirmed = outcomeOf(objects).restored().map(Snapshot::index).orElse(0);
+    cleanConfirmations = 1;
   }
 
   /** Judges a publish. It is disturbed if it has met a fault, or a request of another server. */
@@ -191,8 +204,15 @@ final class ArchiveReferee {
         Outcome outcome = outcomeOf(rotted);
         if (outcome.restored().isEmpty()) {
           throw Rule.ROT_IS_SURVIVED.broken(
-              "Only the object %s has rotted, but the restore %s. Either publish has kept no whole spare, or restore does not fall back to the spare.",
-              name, outcome.hasReturned() ? "finds no snapshot" : "fails");
+              "Only the object %s has rotted%s, but the restore %s. %s",
+              name,
+              rottedBefore.isEmpty() ? "" : " since the last publish",
+              outcome.hasReturned() ? "finds no snapshot" : "fails",
+              rottedBefore.isEmpty()
+                  ? "Either publish has kept no whole spare, or restore does not fall back to the spare."
+                  : "That publish has kept no whole spare: "
+                      + rottedBefore
+                      + " had rotted before it.");
         }
         requirePublished(outcome.restored().get());
       }

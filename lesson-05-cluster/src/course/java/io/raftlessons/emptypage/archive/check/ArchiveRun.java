@@ -22,6 +22,9 @@ final class ArchiveRun {
   /** The rounds in each half of a run that counts objects. An archive may keep ten snapshots. */
   private static final int ROUNDS = 12;
 
+  /** The limit on the objects of a snapshot that rot for good, each in a round of its own. */
+  private static final int MAX_ROTTING = 4;
+
   /** A request of s0 at which an event could have happened. */
   record Step(BucketRequest request, boolean isPublishing) {}
 
@@ -79,6 +82,8 @@ final class ArchiveRun {
         playRounds();
       } else if (script.equals(ArchiveScript.FOLLOWING)) {
         playFollower();
+      } else if (script.equals(ArchiveScript.ROTTING)) {
+        playRot();
       } else {
         playScript();
       }
@@ -127,6 +132,40 @@ final class ArchiveRun {
         referee.newest() + 1);
     allowsEvents = true;
     restore();
+  }
+
+  /**
+   * Plays problem 1 of chapter 14, with another rotten object in each round. The events of the plan
+   * hit the first publish after the rot.
+   */
+  private void playRot() {
+    int step = script.indexes().get(0);
+    for (int round = 0; round < MAX_ROTTING; round++) {
+      allowsEvents = false;
+      for (int i = 0; i < 3; i++) {
+        publish(referee.newest() + step);
+      }
+      List<String> read = List.copyOf(restores.from(objects).read());
+      if (round >= read.size()) {
+        return;
+      }
+      rot(read.get(round));
+      steps.clear();
+      nextEvent = 0;
+      allowsEvents = true;
+      publish(referee.newest() + step);
+      allowsEvents = false;
+      publish(referee.newest() + step);
+    }
+  }
+
+  private void rot(String name) {
+    String damaged = Kind.LAST_CHANGED.damage(objects.getOrDefault(name, ""));
+    objects.put(name, damaged);
+    referee.objectRotsForGood(name, objects);
+    if (narrator != null) {
+      narrator.rots(name, damaged);
+    }
   }
 
   /** Compares the most objects in the first half of the rounds with the most in the second. */

@@ -41,6 +41,10 @@ public record ArchiveScript(
   public static final ArchiveScript FOLLOWING =
       new ArchiveScript(List.of(5), List.of(230), 200, 4, false);
 
+  /** The script in which an object of the newest snapshot rots, and the uploads go on. */
+  public static final ArchiveScript ROTTING =
+      new ArchiveScript(List.of(10), List.of(230), 200, 4, false);
+
   /** The script of a store without writes: the index rises, and the state stays the same. */
   public static final ArchiveScript IDLE =
       new ArchiveScript(List.of(5, 6, 7), List.of(230), 200, 4, false);

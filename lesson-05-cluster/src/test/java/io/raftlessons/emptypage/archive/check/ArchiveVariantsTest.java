@@ -22,37 +22,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.FieldSource;
 
 /** Tests the checker of stage 8 with the variants of {@code archive.txt}. */
 @Tag("slow")
 @Tag("variants")
 class ArchiveVariantsTest extends TrialVariantsContract {
-  /** The designs that get full points, although three faults in one run defeat them. */
-  private static final List<String> TRUSTING_MANIFESTS =
-      List.of("countsManifests", "listsAgainAndCountsManifests", "manifestsInOwnFolder");
-
   ArchiveVariantsTest() throws IOException {
     super(RaftLesson.ARCHIVE, EnumSet.range(Rule.RESTORE_IS_UNDAMAGED, Rule.BUCKET_STAYS_SMALL));
   }
 
-  @Override
-  protected Stream<Variant> right() {
-    return super.right().filter(variant -> !TRUSTING_MANIFESTS.contains(variant.name()));
-  }
-
-  @ParameterizedTest
-  @FieldSource("TRUSTING_MANIFESTS")
-  void onlyDeepSearchFindsCleanUpThatTrustsDamagedManifests(String name) {
-    assertPasses(load(name), Goal.ARCHIVE, 1);
-
+  @Test
+  void deepSearchCombinesTwoDamagedManifestsWithAThirdFault() {
     Story story =
-        Checker.check(load(name), Goal.ARCHIVE, Goal.ARCHIVE.walks()).story().orElseThrow();
+        Checker.check(load("countsManifests"), Goal.ARCHIVE, Goal.ARCHIVE.walks())
+            .story()
+            .orElseThrow();
 
     assertThat(story.rule()).isIn(Rule.CONFIRMED_IS_RESTORED, Rule.ARCHIVE_WORKS);
     assertThat(story.moves()).filteredOn(move -> move.contains("reports success, but")).hasSize(2);
@@ -108,6 +96,8 @@ class ArchiveVariantsTest extends TrialVariantsContract {
         "unfinishedUploadCountsAsDamaged | An unfinished upload does not count as damaged",
         "deletesBeforePublishing | A restore still worked before the last delete of 0000000005/0",
         "keepsOneSnapshot | Either publish has kept no whole spare",
+        "countsManifests | no whole spare: 0000000030/0 had rotted before it",
+        "trustsSnapshotBeforeFailedUpload | ! The object 0000000030/0 rots.",
         "deletesByPrefix | A restore still worked before the last delete of 111/0",
         "noReadBack | 0000000005/0 = 200 characters (damaged)",
         "deletesUploadsInProgress | snapshot 3: the call is confirmed, and has deleted 0000000005/0"

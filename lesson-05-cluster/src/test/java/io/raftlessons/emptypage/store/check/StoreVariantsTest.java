@@ -24,6 +24,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("slow")
 @Tag("variants")
 class StoreVariantsTest extends RaftVariantsContract {
+  private static final String AS_PLAIN_STORE =
+      """
+        - implements ShrinkableStore
+        + implements io.raftlessons.emptypage.store.Store
+        - @Override public void removeSession
+        + void removeSession
+        - @Override public void removeKey
+        + void removeKey
+        """;
+
   StoreVariantsTest() throws IOException {
     super(RaftLesson.STORE);
   }
@@ -65,21 +75,25 @@ class StoreVariantsTest extends RaftVariantsContract {
   @Test
   void restoreThatKeepsOldKeysFailsOnlyAStoreThatForgets() throws IOException {
     String keepsKeys = "- values.clear();\n+\n";
-    String asPlainStore =
-        """
-        - implements ShrinkableStore
-        + implements io.raftlessons.emptypage.store.Store
-        - @Override public void removeSession
-        + void removeSession
-        - @Override public void removeKey
-        + void removeKey
-        """;
 
     Verdict shrinkable = grade(keepsKeys);
 
     assertThat(shrinkable.story().orElseThrow().rule()).isEqualTo(Rule.DELETED_STAYS_DELETED);
     assertThat(shrinkable.points()).isBetween(20, 25);
-    assertThat(grade(keepsKeys + asPlainStore).points()).isEqualTo(50);
+    assertThat(grade(keepsKeys + AS_PLAIN_STORE).points()).isEqualTo(50);
+  }
+
+  @Test
+  void storeWhoseRestoredCopyHasAnotherSnapshotFailsTheStage() throws IOException {
+    String hashed =
+        "- String> values = new TreeMap<>();\n+ String> values = new java.util.HashMap<>();\n";
+    String reversed =
+        hashed.replace("HashMap", "LinkedHashMap")
+            + "- text.append(key +\n+ text.insert(0, key +\n";
+
+    for (String edits : List.of(hashed, reversed + AS_PLAIN_STORE)) {
+      assertThat(grade(edits).story().map(Story::rule)).as(edits).contains(Rule.EQUAL_SNAPSHOTS);
+    }
   }
 
   private Verdict grade(String edits) throws IOException {
