@@ -47,17 +47,18 @@ final class FinalState {
 
   private void check(String object, String state, List<String> certain, List<String> possible) {
     String[] parts = state.split("\\|", -1);
-    int count = parts[0].isEmpty() ? 0 : Integer.parseInt(parts[0]);
-    List<String> added = parts[1].isEmpty() ? List.of() : List.of(parts[1].split(" "));
+    Tally tally = Tally.parse(parts[0], parts[1]);
+    int count = tally.count();
+    List<String> added = tally.added();
     world.reach().add("steps that have added", count);
-    boolean isWhole = !failures.mayHaveTorn(object);
-    if (isWhole && added.size() != count) {
+    if (tally.uncounted() != failures.uncounted(object)) {
       throw new Violation("CountersAreExact", object + " has counted " + count + ": " + added);
     }
     List<String> missing = new ArrayList<>(certain);
     missing.removeAll(added);
     missing.removeIf(failures::mayHaveSkipped);
-    if (isWhole && !missing.isEmpty()) {
+    missing.removeIf(failures::isErased);
+    if (!missing.isEmpty()) {
       throw new Violation("CountersAreExact", object + " lacks the steps " + missing);
     }
     TreeSet<String> once = new TreeSet<>();

@@ -2,6 +2,7 @@ package io.raftlessons.cluster.services.sim;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftlessons.cluster.services.machine.VirtualObject;
 import io.raftlessons.cluster.services.protocol.Frame;
 import io.raftlessons.cluster.services.protocol.MessageType;
 import io.raftlessons.cluster.services.protocol.wire.Completion;
@@ -52,6 +53,16 @@ final class ScriptedHandler {
   /** Returns the state of an object: its counter, and the names of the steps that have added. */
   static String read(HandlerContext context) {
     return context.get(COUNT) + "|" + context.get(ADDED);
+  }
+
+  /** Returns the same as {@link #read}, from the state in a partition. */
+  static Tally tallyOf(VirtualObject object) {
+    return Tally.parse(textOf(object, COUNT), textOf(object, ADDED));
+  }
+
+  private static String textOf(VirtualObject object, String key) {
+    ByteString value = object.values().get(key);
+    return value == null ? "" : value.toStringUtf8();
   }
 
   /** Returns whether a command is a write after which its step writes again. */

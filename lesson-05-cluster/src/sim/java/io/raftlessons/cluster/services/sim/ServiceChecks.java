@@ -92,7 +92,8 @@ final class ServiceChecks {
       approvals.check(command, reply, machine.rules(), running);
       raisedLimits.check(reply, machine, running);
       running.forEach(call -> countLimits(command, call.state()));
-      forgetEnded(command, reply, running);
+      failures.observe(machine);
+      forgetEnded(command, reply, running, machine);
     }
   }
 
@@ -155,7 +156,11 @@ final class ServiceChecks {
     return continues ? before.getPartial() : ByteString.EMPTY;
   }
 
-  private void forgetEnded(ServiceCommand command, ServiceReply reply, List<Invocation> running) {
+  private void forgetEnded(
+      ServiceCommand command,
+      ServiceReply reply,
+      List<Invocation> running,
+      ServiceMachine machine) {
     Map<String, Invocation> remaining = new TreeMap<>();
     running.forEach(call -> remaining.put(call.id(), call));
     for (Invocation before : known.values()) {
@@ -164,9 +169,9 @@ final class ServiceChecks {
         if (before.state().getMissing() > 0) {
           reach.count("long input: discarded by " + command.getKindCase());
         } else if (id.equals(command.getTold().getId())) {
-          failures.ended(before, reply.getText());
+          failures.ended(before, reply.getText(), machine);
         } else {
-          failures.killed(before);
+          failures.killed(before, machine);
         }
         suspensions.ended(id);
         late.ended(id);
