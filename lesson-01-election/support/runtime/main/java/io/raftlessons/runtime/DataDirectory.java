@@ -27,7 +27,7 @@ public final class DataDirectory implements Closeable {
   private static final int FORMAT_FROM_0_7 = 4;
 
   /** The highest format that this version opens. */
-  private static final int LATEST_FORMAT = 7;
+  private static final int LATEST_FORMAT = 8;
 
   private static final int MAGIC = 0x52414644;
   private static final int VERSION = 1;

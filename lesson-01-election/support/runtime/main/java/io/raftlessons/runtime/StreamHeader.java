@@ -61,7 +61,7 @@ record StreamHeader(
    * The version of the log's content. It rises when servers of earlier versions would interpret
    * entries in another way. Such servers send no such header, or a lower number.
    */
-  static final int CONTENT_VERSION = 9;
+  static final int CONTENT_VERSION = 10;
 
   private static final int MAX_ID_LENGTH = 128;
 

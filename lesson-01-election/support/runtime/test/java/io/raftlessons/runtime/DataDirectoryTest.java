@@ -81,7 +81,7 @@ class DataDirectoryTest {
 
   @Test
   void directoryOfAnotherFormatIsRefused() throws IOException {
-    for (int format : new int[] {0, 8}) {
+    for (int format : new int[] {0, 9}) {
       DirectoryIdentity other =
           DirectoryIdentity.newBuilder()
               .setFormat(format)
@@ -92,7 +92,7 @@ class DataDirectoryTest {
       assertThatIOException()
           .isThrownBy(this::open)
           .withMessageContaining("data/n1/identity has format " + format)
-          .withMessageContaining(format == 8 ? "newer release" : "older");
+          .withMessageContaining(format == 9 ? "newer release" : "older");
     }
   }
 

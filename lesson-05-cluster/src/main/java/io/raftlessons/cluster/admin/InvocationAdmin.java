@@ -2,6 +2,7 @@ package io.raftlessons.cluster.admin;
 
 import io.javalin.config.JavalinConfig;
 import io.javalin.http.Context;
+import io.raftlessons.cluster.idempotency.Refusals;
 import io.raftlessons.cluster.services.ServiceCallException;
 import io.raftlessons.cluster.services.calls.ServiceCalls;
 import io.raftlessons.cluster.services.calls.ServiceCalls.Answers;
@@ -25,7 +26,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
@@ -139,12 +139,29 @@ final class InvocationAdmin {
 
   private void show(Context ctx) {
     String id = ctx.pathParam("id");
-    Optional<Invocation> found =
-        ServiceAdmin.await(calls.read(id, machine -> machine.invocation(id)));
-    AdminServer.json(ctx, ServiceJson.invocation(found.orElseThrow(() -> unknown(id))));
+    AdminServer.json(ctx, ServiceJson.invocation(ServiceAdmin.await(stored(id))));
   }
 
-  private static ServiceCallException unknown(String id) {
+  /** Returns an invocation that runs or has an output, and fails for any other id. */
+  private CompletableFuture<Invocation> stored(String id) {
+    return calls
+        .read(
+            id,
+            machine ->
+                machine
+                    .invocation(id)
+                    .map(CompletableFuture::completedFuture)
+                    .orElseGet(() -> CompletableFuture.failedFuture(missing(id, machine))))
+        .thenCompose(found -> found);
+  }
+
+  private static ServiceCallException missing(String id, ServiceMachine machine) {
+    if (machine.hasEnded(id)) {
+      return new ServiceCallException(410, Refusals.OUTPUT_DELETED);
+    }
+    if (machine.mayHaveEvicted(id)) {
+      return new ServiceCallException(410, Refusals.MAY_BE_EVICTED);
+    }
     return new ServiceCallException(
         404, "invocation " + id + " is unknown, or its output has expired");
   }
@@ -266,14 +283,11 @@ final class InvocationAdmin {
     if (from != null && !from.equals("0")) {
       throw new ServiceCallException(400, "an invocation can only restart from its beginning");
     }
-    return calls
-        .read(id, machine -> machine.invocation(id))
+    return stored(id)
         .thenCompose(
             found ->
                 calls.append(
-                    ServiceCommand.newBuilder()
-                        .setInvoke(restartCommand(found.orElseThrow(() -> unknown(id))))
-                        .build(),
+                    ServiceCommand.newBuilder().setInvoke(restartCommand(found)).build(),
                     ServiceAdmin.TIMEOUT_NANOS));
   }
 

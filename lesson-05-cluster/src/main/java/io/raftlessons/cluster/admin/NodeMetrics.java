@@ -99,12 +99,16 @@ public final class NodeMetrics implements AutoCloseable {
         () -> node.calls().journals().stalled() ? 1 : 0);
     gauge(
         "raft.object.state.used.bytes",
-        "size of the state of all objects and workflows",
+        "size of the state of all objects and unfinished workflows",
         () -> node.calls().state().usedBytes());
     gauge(
         "raft.object.state.limit.bytes",
-        "size of the state of all objects and workflows from which calls that add state wait",
+        "size of the state of all objects and unfinished workflows from which calls that add state wait",
         () -> node.calls().state().limitBytes());
+    gauge(
+        "raft.finished.workflows.full.ratio",
+        "how full the room for the state of finished workflows is; from 1 on, new workflows are refused",
+        () -> node.calls().state().finished().ratio());
     gauge(
         "raft.blocked.calls",
         "accepted calls that wait at the limit for state, data, idempotency keys or outputs",

@@ -124,10 +124,16 @@ public final class ClusterVersion {
             });
   }
 
-  /** Returns a sentence for operators if the cluster has to keep the rules of version 0.4. */
+  /** Returns a sentence for operators that names a member which holds the level back. */
   public Optional<String> warning() {
+    RuleLevel now = level;
+    String risk =
+        now == RuleLevel.V0_4
+            ? "a full table can forget idempotency keys early"
+            : "the cluster keeps the rules of version %s, under which a workflow can lose its state and its promises early"
+                .formatted(now.version());
     return lastingObstacle
-        .filter(why -> level == RuleLevel.V0_4)
-        .map(why -> why + ". Until then, a full table can forget idempotency keys early");
+        .filter(why -> now != RuleLevel.LATEST)
+        .map(why -> why + ". Until then, " + risk);
   }
 }

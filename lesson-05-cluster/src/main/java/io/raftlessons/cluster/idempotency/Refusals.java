@@ -10,6 +10,15 @@ public final class Refusals {
   public static final String OUTPUT_DELETED =
       "this call was done earlier and does not run again, but its output was deleted to make room";
 
+  public static final String MAY_BE_EVICTED =
+      "this call may have been done, but its output is not stored. So many outputs were deleted to"
+          + " make room that the cluster cannot tell their ids from unknown ones";
+
+  public static final String WORKFLOWS_FULL =
+      "the state of finished workflows fills its room, so this workflow was not started. Try again"
+          + " when earlier workflows have expired. 'cluster doctor' names them, and says what an"
+          + " operator can do";
+
   public static final String CLUSTER_FULL =
       "the cluster is at least 100 % full, so this call was not done. Delete data, or restart the"
           + " nodes with a larger 'heap'";

@@ -17,10 +17,11 @@ public enum RuleLevel {
   /** From this level on, a record names its level by its number. */
   V0_8(8, 7, 5),
   V0_9(9, 8, 6),
-  V0_17(17, 9, 7);
+  V0_17(17, 9, 7),
+  V0_20(20, 10, 8);
 
   /** The level of this program. */
-  public static final RuleLevel LATEST = V0_17;
+  public static final RuleLevel LATEST = V0_20;
 
   private static final RuleLevel[] ALL = values();
 

@@ -123,6 +123,12 @@ public final class Rules {
 
     /** A call that waits for memory in full journals leaves the queue when it suspends. */
     SUSPENSION_ENDS_WAIT_FOR_ROOM(RuleLevel.V0_17),
+
+    /** The state and the promises of a workflow stay for their retention, even without outputs. */
+    RETAINS_WORKFLOW_STATE(Mark.FOURTH_LIMITS),
+
+    /** The id of a call whose output was evicted stays known until that output would expire. */
+    REMEMBERS_EVICTED_IDS(Mark.FOURTH_LIMITS),
     ;
 
     private final RuleLevel first;
@@ -139,12 +145,15 @@ public final class Rules {
     }
   }
 
-  /** What turns on a rule that does not follow from the record's level. New rules use a level. */
+  /** What turns on a rule that does not follow from the record's level alone. */
   private enum Mark {
     NONE,
 
     /** The log has reached version 2 of the limits. */
     SECOND_LIMITS,
+
+    /** This record or an earlier one has level 0.20, which brings version 4 of the limits. */
+    FOURTH_LIMITS,
 
     /** The log has had a record with a room, even if the current record has none. */
     FIRST_ROOM,
@@ -154,21 +163,20 @@ public final class Rules {
   }
 
   private final RuleLevel level;
-  private final boolean hasSecondLimits;
+  private final int limitsVersion;
   private final boolean hasHadRoom;
   private final boolean hasTimeStamp;
 
-  private Rules(
-      RuleLevel level, boolean hasSecondLimits, boolean hasHadRoom, boolean hasTimeStamp) {
+  private Rules(RuleLevel level, int limitsVersion, boolean hasHadRoom, boolean hasTimeStamp) {
     this.level = level;
-    this.hasSecondLimits = hasSecondLimits;
+    this.limitsVersion = limitsVersion;
     this.hasHadRoom = hasHadRoom;
     this.hasTimeStamp = hasTimeStamp;
   }
 
   /** Returns the rules of the records that a leader writes when all members know this level. */
   public static Rules of(RuleLevel level) {
-    return new Rules(level, true, level.isAtLeast(RuleLevel.V0_5), level.isAtLeast(RuleLevel.V0_8));
+    return new Rules(level, 2, level.isAtLeast(RuleLevel.V0_5), level.isAtLeast(RuleLevel.V0_8));
   }
 
   /** Returns the rules of a record. The room of a record without one is the default instance. */
@@ -183,13 +191,14 @@ public final class Rules {
    * @param hasHadRoom whether this record or an earlier one had a room
    */
   public static Rules of(Room room, int limitsVersion, boolean hasHadRoom) {
-    return new Rules(RuleLevel.of(room), limitsVersion >= 2, hasHadRoom, room.getQuorumTime() > 0);
+    return new Rules(RuleLevel.of(room), limitsVersion, hasHadRoom, room.getQuorumTime() > 0);
   }
 
   public boolean has(Rule rule) {
     return switch (rule.mark) {
       case NONE -> level.isAtLeast(rule.first);
-      case SECOND_LIMITS -> hasSecondLimits;
+      case SECOND_LIMITS -> limitsVersion >= 2;
+      case FOURTH_LIMITS -> limitsVersion >= 4 || level.isAtLeast(RuleLevel.V0_20);
       case FIRST_ROOM -> hasHadRoom;
       case TIME_STAMP -> hasTimeStamp;
     };

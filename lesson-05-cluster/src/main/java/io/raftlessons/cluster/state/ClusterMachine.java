@@ -53,7 +53,10 @@ public final class ClusterMachine implements StateMachine {
   /** No snapshot of a {@link KeyValueMachine} begins with this byte. */
   private static final int WITH_SERVICES = 0;
 
-  private static final int FORMAT = 4;
+  private static final int FORMAT = 5;
+
+  /** The format while no partition has rule level 0.20. Versions from 0.5 on can read it. */
+  private static final int FORMAT_WITHOUT_RETENTIONS = 4;
 
   /**
    * The format without a {@link BuiltInState}. This program also reads format 2, in which the Raft
@@ -260,10 +263,12 @@ public final class ClusterMachine implements StateMachine {
     if (states.isEmpty() && !builtIn.hasKeyTable()) {
       return ofKeys;
     }
+    int format =
+        states.stream().anyMatch(MachineState::isRetaining) ? FORMAT : FORMAT_WITHOUT_RETENTIONS;
     return stream -> {
       OutputStream out = new BufferedOutputStream(stream, BUFFER_BYTES);
       out.write(WITH_SERVICES);
-      out.write(builtIn.hasKeyTable() ? FORMAT : FORMAT_WITHOUT_KEYS);
+      out.write(builtIn.hasKeyTable() ? format : FORMAT_WITHOUT_KEYS);
       if (builtIn.hasKeyTable()) {
         builtIn.writeTo(out);
         out.write(states.isEmpty() ? 0 : 1);
@@ -369,8 +374,9 @@ public final class ClusterMachine implements StateMachine {
               format,
               FORMAT));
     }
-    BuiltInState builtIn = format == FORMAT ? BuiltInState.read(in) : BuiltInState.NONE;
-    boolean hasServices = format < FORMAT || in.read() != 0;
+    boolean hasKeys = format > FORMAT_WITHOUT_KEYS;
+    BuiltInState builtIn = hasKeys ? BuiltInState.read(in) : BuiltInState.NONE;
+    boolean hasServices = !hasKeys || in.read() != 0;
     return new Head(
         builtIn, hasServices ? ServiceSnapshots.read(in, held) : List.of(MachineState.EMPTY));
   }

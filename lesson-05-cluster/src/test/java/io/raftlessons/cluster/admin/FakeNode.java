@@ -12,6 +12,7 @@ import io.raftlessons.cluster.services.monitor.CallReport;
 import io.raftlessons.cluster.services.monitor.HandlerName;
 import io.raftlessons.cluster.services.monitor.JournalReport;
 import io.raftlessons.cluster.services.monitor.StateReport;
+import io.raftlessons.cluster.services.monitor.WorkflowReport;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -93,7 +94,7 @@ public final class FakeNode implements NodeView {
             true,
             List.of(new JournalReport.Calls("Bank/pay", 2, 60, List.of("an awakeable"))),
             List.of()),
-        new StateReport(Map.of("Bank", 30L, "Chat", 20L), 90),
+        new StateReport(Map.of("Bank", 30L, "Chat", 20L), 90, WorkflowReport.EMPTY),
         7);
   }
 }

@@ -116,6 +116,18 @@ class ServiceAdminTest {
   }
 
   @Test
+  void evictedCallGetsStatus410() throws Exception {
+    RuleLevel.LATEST.writeTo(partitions.room).setRetention(60_000).setShrinkOutputs(true);
+    String id = callVisits();
+    partitions.says(id, ServiceMessages.output(""), ServiceMessages.END);
+    assertThat(send("PATCH", "/invocations/" + id + "/resume", "").statusCode()).isEqualTo(409);
+
+    assertThat(send("GET", "/invocations/" + id, "").statusCode()).isEqualTo(410);
+    assertThat(send("PATCH", "/invocations/" + id + "/restart-as-new", "").statusCode())
+        .isEqualTo(410);
+  }
+
+  @Test
   void descriptionOfACallNamesItsWaits() throws Exception {
     String id = callVisits();
     partitions.says(

@@ -198,7 +198,7 @@ class CapacityTest {
   }
 
   @Test
-  void clusterOfVersion05KeepsItsRulesWithoutAWarningUntilAllMembersAreUpgraded() {
+  void clusterOfVersion05KeepsItsRulesAndNamesTheOldMemberUntilAllAreUpgraded() {
     VirtualLoop clock = new VirtualLoop();
     Group raft = new Group();
     raft.values.put(ClusterVersion.KEY, "\"0.5\"");
@@ -211,7 +211,7 @@ class CapacityTest {
     clock.advance(50_000_000_000L);
     version.stored(raft.values.get(ClusterVersion.KEY));
     assertThat(reached).containsExactly("0.5");
-    assertThat(version.warning()).isEmpty();
+    assertThat(version.warning().orElseThrow()).contains("node-3 is old", "rules of version 0.5");
 
     raft.values.put(ClusterVersion.KEY, "\"0.6\"");
     version.stored(raft.values.get(ClusterVersion.KEY));
@@ -219,7 +219,8 @@ class CapacityTest {
 
     clock.advance(11_000_000_000L);
     version.stored(raft.values.get(ClusterVersion.KEY));
-    assertThat(reached).containsExactly("0.5", "0.6", "0.7", "0.8", "0.9", "0.17");
+    assertThat(reached).containsExactly("0.5", "0.6", "0.7", "0.8", "0.9", "0.17", "0.20");
+    assertThat(version.warning()).isEmpty();
   }
 
   /** A Raft group that fails some calls and refuses some changes. */

@@ -17,7 +17,7 @@ class RulesTest {
 
   /** A rule that is added to a released level would change how its stored records replay. */
   @ParameterizedTest
-  @CsvSource({"V0_4, 6", "V0_5, 11", "V0_6, 15", "V0_7, 19", "V0_8, 27", "V0_9, 33"})
+  @CsvSource({"V0_4, 6", "V0_5, 11", "V0_6, 15", "V0_7, 19", "V0_8, 27", "V0_9, 33", "V0_17, 38"})
   void releasedLevelKeepsItsNumberOfRules(RuleLevel level, int count) {
     assertThat(listOf(Rules.of(level))).hasSize(count);
   }
@@ -35,5 +35,6 @@ class RulesTest {
     assertThat(listOf(Rules.of(none, 1, false))).isEmpty();
     assertThat(listOf(Rules.of(none, 2, false))).isEqualTo(listOf(Rules.of(RuleLevel.V0_4)));
     assertThat(listOf(Rules.of(none, 2, true))).isEqualTo(listOf(Rules.of(RuleLevel.V0_5)));
+    assertThat(listOf(Rules.of(none, 4, true))).contains(Rule.RETAINS_WORKFLOW_STATE);
   }
 }

@@ -118,7 +118,8 @@ record CallSubmission(
               if (abandoned.equals(call.getId())) {
                 throw discarded(); // The id is spent: its callers have received the failure.
               }
-              if (reply.getStatus() != ServiceReply.Status.NOT_FOUND) {
+              if (reply.getStatus() != ServiceReply.Status.NOT_FOUND
+                  && reply.getStatus() != ServiceReply.Status.GONE) {
                 ServiceCalls.requireOk(reply);
               }
               return submit();

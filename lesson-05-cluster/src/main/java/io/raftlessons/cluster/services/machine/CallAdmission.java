@@ -30,14 +30,17 @@ final class CallAdmission {
 
   private final Limits limits;
   private final Deployments deployments;
+  private final VirtualObjects objects;
   private final Invocations invocations;
   private final CallKeys keys;
   private final InvocationTable table;
   private final LongInputs inputs;
 
-  CallAdmission(Limits limits, Deployments deployments, Invocations invocations) {
+  CallAdmission(
+      Limits limits, Deployments deployments, VirtualObjects objects, Invocations invocations) {
     this.limits = limits;
     this.deployments = deployments;
+    this.objects = objects;
     this.invocations = invocations;
     table = invocations.table();
     keys = table.callKeys();
@@ -94,6 +97,8 @@ final class CallAdmission {
       refusal = Replies.refused(ServiceReply.Status.FULL, Refusals.CLUSTER_FULL);
     } else if (invocations.room().getRefuseKeys() && hasKey(call)) {
       refusal = Replies.refused(ServiceReply.Status.BUSY, Refusals.KEYS_FULL);
+    } else if (!objects.admitsWorkflow() && isWorkflow(call)) {
+      refusal = Replies.refused(ServiceReply.Status.BUSY, Refusals.WORKFLOWS_FULL);
     } else if (call.getSend() && !table.admitsSend()) {
       refusal = Replies.refused(ServiceReply.Status.BUSY, PINNED_FULL);
     } else {

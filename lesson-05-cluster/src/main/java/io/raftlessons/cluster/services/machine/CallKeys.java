@@ -48,6 +48,12 @@ final class CallKeys {
     return found == null ? null : idOf(found);
   }
 
+  /** Returns the log time at which a key expires; 0 if the key is unknown. */
+  long expiry(CallKey key) {
+    Key found = table.get(hash(key));
+    return found == null ? 0 : found.expiry().end(table.retention());
+  }
+
   /** See {@link ServiceMachine#expiry}. */
   long expiry(EndedInvocation ended) {
     CallKey key = CallKey.of(ended);
@@ -116,7 +122,7 @@ final class CallKeys {
         placement.prefix(key), object.service(), object.key(), key.handler(), key.idempotencyKey());
   }
 
-  private static KeyHash bitsOf(String id) {
+  static KeyHash bitsOf(String id) {
     ByteBuffer bits = InvocationIds.toBytes(id).asReadOnlyByteBuffer();
     return new KeyHash(bits.getLong(), bits.getLong());
   }

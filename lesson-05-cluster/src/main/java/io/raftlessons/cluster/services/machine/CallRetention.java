@@ -3,9 +3,13 @@ package io.raftlessons.cluster.services.machine;
 import com.google.protobuf.ByteString;
 import io.raftlessons.cluster.idempotency.Expiry;
 import io.raftlessons.cluster.log.Rules.Rule;
+import io.raftlessons.cluster.services.ServiceDirectory.Entry;
 import io.raftlessons.cluster.services.machine.wire.EndedInvocation;
 import io.raftlessons.cluster.services.machine.wire.InvocationState;
 import io.raftlessons.cluster.services.machine.wire.InvocationState.Status;
+import io.raftlessons.cluster.services.wire.Handler;
+import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Decides how long the key and the output of a call stay, and cleans up when they are deleted. */
@@ -22,6 +26,7 @@ final class CallRetention {
   private final Invocations invocations;
   private final CallKeys keys;
   private final InvocationTable table;
+  private final WorkflowRetention workflows;
 
   CallRetention(
       Limits limits, Deployments deployments, VirtualObjects objects, Invocations invocations) {
@@ -31,6 +36,45 @@ final class CallRetention {
     this.invocations = invocations;
     table = invocations.table();
     keys = table.callKeys();
+    workflows = new WorkflowRetention(objects, invocations);
+  }
+
+  private boolean retainsState() {
+    return invocations.rules().has(Rule.RETAINS_WORKFLOW_STATE);
+  }
+
+  /** Applies the first record with {@link Rule#RETAINS_WORKFLOW_STATE} to the stored state. */
+  void adoptState(long logTimeMillis) {
+    long now = Math.max(invocations.time(), logTimeMillis);
+    long start = Expiry.start(now, invocations.quorumTime());
+    workflows.adopt(
+        service -> start + Math.max(clusterRetention(), longestRetention(service, any -> true)));
+  }
+
+  /** See {@link ServiceMachine#workflowRetentionMillis}. */
+  long ofWorkflow(String service) {
+    return longestRetention(service, handler -> handler.getType() == Handler.Type.WORKFLOW);
+  }
+
+  /** Returns how long the outputs of calls with a key stay, at most, for some handlers. */
+  private long longestRetention(String service, Predicate<Handler> wanted) {
+    Entry entry = deployments.directory().services().get(service);
+    List<Handler> handlers = entry == null ? List.of() : entry.service().getHandlersList();
+    long longest =
+        handlers.stream()
+            .filter(wanted)
+            .mapToLong(CallRetention::ownRetention)
+            .map(own -> own > 0 ? own : clusterRetention())
+            .max()
+            .orElse(clusterRetention());
+    return Math.max(longest, limits.outputRetentionMillis());
+  }
+
+  /** Gives a new promise the retention of its workflow's run, if that run has finished. */
+  void promiseCompleted(ObjectId workflow) {
+    if (retainsState()) {
+      workflows.review(workflow);
+    }
   }
 
   /** Stores the key of a new invocation, if it has one. The key stays while the invocation runs. */
@@ -41,7 +85,10 @@ final class CallRetention {
       EndedInvocation ended = lastRun == null ? null : table.ended(lastRun);
       if (ended != null) {
         table.remove(ended);
-        deleted(ended);
+        deleted(List.of(ended));
+      }
+      if (description.getWorkflow()) {
+        workflows.replace(key.object());
       }
       keys.put(key, description.getId(), Expiry.NEVER);
     }
@@ -54,8 +101,8 @@ final class CallRetention {
     InvocationState state = invocation.state();
     long retention = limits.outputRetentionMillis();
     long keyExpires = 0;
-    // Promises that a call has completed before the run of its workflow are deleted with its
-    // output.
+    // A promise that was completed before the run of its workflow stays only as long as a call of
+    // that workflow, so such a call gets the retention of a key.
     CallKey key = CallKey.of(state);
     long start =
         key == null
@@ -82,7 +129,7 @@ final class CallRetention {
         keys.put(key, state.getId(), ofClient > 0 ? Expiry.at(start + ofClient) : usual);
       }
     }
-    table.put(
+    EndedInvocation ended =
         EndedInvocation.newBuilder()
             .setId(state.getId())
             .setService(state.getService())
@@ -96,7 +143,11 @@ final class CallRetention {
             .setOrder(state.getOrder())
             .setPinnedUntil(state.getSend() ? invocations.time() + GRACE_MILLIS : 0)
             .setRepeatedUntil(state.getRepeatedUntil())
-            .build());
+            .build();
+    table.put(ended);
+    if (state.getWorkflow() && retainsState()) {
+      workflows.retainFor(ended);
+    }
     if (invocations.rules().has(Rule.KEEPS_HISTORY)) {
       table.putHistory(
           invocation.with(
@@ -113,11 +164,12 @@ final class CallRetention {
 
   /** Returns the retention that a handler demands for its keys; 0 if it has the cluster's. */
   private long ownRetention(InvocationState state) {
-    long wanted =
-        deployments
-            .handler(state.getDeployment(), state.getService(), state.getHandler())
-            .getRetention();
-    return Math.min(wanted, Limits.LONGEST_RETENTION.toMillis());
+    return ownRetention(
+        deployments.handler(state.getDeployment(), state.getService(), state.getHandler()));
+  }
+
+  private static long ownRetention(Handler handler) {
+    return Math.min(handler.getRetention(), Limits.LONGEST_RETENTION.toMillis());
   }
 
   private long clusterRetention() {
@@ -129,27 +181,64 @@ final class CallRetention {
   /** Deletes an invocation that has ended, with its key, as if their time had passed. */
   void purge(String id) {
     keys.forget(id);
+    table.forgetEvicted(id);
     EndedInvocation ended = table.ended(id);
-    if (ended != null) {
-      table.remove(ended);
+    if (ended == null) {
+      objects.leftBy(id).ifPresent(objects::remove);
+      return;
+    }
+    table.remove(ended);
+    if (retainsState()) {
+      workflows.purged(ended);
+    } else {
       forgetObject(ended);
     }
   }
 
-  /** Cleans up after an output that has expired, or that was deleted to make room. */
-  void deleted(EndedInvocation ended) {
-    if (invocations.rules().has(Rule.KEY_TABLE) && ended.getExpires() > invocations.time()) {
-      keys.rememberId(ended);
-      CallKey run = CallKey.ofWorkflow(new ObjectId(ended.getService(), ended.getKey()));
-      if (!ended.getWorkflow() && keys.find(run) == null) {
-        return; // A workflow that has not begun still needs the promises that this call completed.
-      }
+  /** Deletes an ended invocation that never got its whole input, and frees its key. */
+  void discard(EndedInvocation ended) {
+    keys.forget(ended.getId());
+    table.remove(ended);
+    if (ended.getWorkflow()) {
+      // Unlike a purge, this keeps the promises that other calls have completed for the workflow.
+      objects.retain(ObjectId.of(ended), null);
     }
-    forgetObject(ended);
   }
 
+  /** Cleans up after the outputs that have expired, or that were deleted to make room. */
+  void deleted(List<EndedInvocation> outputs) {
+    for (EndedInvocation ended : outputs) {
+      boolean isEvicted =
+          invocations.rules().has(Rule.KEY_TABLE) && ended.getExpires() > invocations.time();
+      if (isEvicted) {
+        rememberId(ended);
+      }
+      if (!retainsState() && !(isEvicted && precedesRun(ended))) {
+        forgetObject(ended);
+      }
+    }
+    if (retainsState()) {
+      workflows.expire(outputs);
+    }
+  }
+
+  private void rememberId(EndedInvocation evicted) {
+    keys.rememberId(evicted);
+    boolean hasLastingKey =
+        CallKey.of(evicted) != null && keys.expiry(evicted) >= evicted.getExpires();
+    if (!hasLastingKey && invocations.rules().has(Rule.REMEMBERS_EVICTED_IDS)) {
+      table.rememberEvicted(evicted);
+    }
+  }
+
+  /** Returns whether a workflow that has not begun may need the promises of this call. */
+  private boolean precedesRun(EndedInvocation call) {
+    return !call.getWorkflow() && keys.find(CallKey.ofWorkflow(ObjectId.of(call))) == null;
+  }
+
+  /** Deletes state together with an output, as the records below rule level 0.20 do. */
   private void forgetObject(EndedInvocation expired) {
-    ObjectId object = new ObjectId(expired.getService(), expired.getKey());
+    ObjectId object = ObjectId.of(expired);
     if (expired.getWorkflow()) {
       objects.remove(object);
     } else if (hasEarlyPromises(object)) {
@@ -161,6 +250,7 @@ final class CallRetention {
   private boolean hasEarlyPromises(ObjectId object) {
     return invocations.rules().has(Rule.EARLY_PROMISES_EXPIRE)
         && objects.get(object).promises().size() > 0
+        && !objects.get(object).isFinishedWorkflow()
         && table.findStored(CallKey.ofWorkflow(object)) == null;
   }
 }

@@ -422,6 +422,7 @@ final class Commands {
       boolean isApproval =
           invocations.rules().has(Rule.ALLOWANCE) && waiters > 0 && size <= Allowance.SMALL_BYTES;
       changeObject(invocation, object -> object.withPromise(name, result), isApproval);
+      invocations.retention().promiseCompleted(workflow);
     }
     invocations.append(invocation, command);
     invocations.complete(

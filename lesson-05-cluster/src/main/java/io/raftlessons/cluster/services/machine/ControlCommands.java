@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.services.machine;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftlessons.cluster.idempotency.Refusals;
 import io.raftlessons.cluster.log.Rules.Rule;
 import io.raftlessons.cluster.services.machine.Allowance.Use;
 import io.raftlessons.cluster.services.machine.wire.InvocationState;
@@ -157,8 +158,11 @@ final class ControlCommands {
 
   /** A repeated command finds that the invocation has ended. That is no error. */
   ServiceReply endedOrUnknown(String id) {
-    return invocations.table().hasEnded(id)
-        ? Replies.invocation(id, false)
+    if (invocations.table().hasEnded(id)) {
+      return Replies.invocation(id, false);
+    }
+    return invocations.table().evicted().mayLack(id)
+        ? Replies.refused(Status.GONE, Refusals.MAY_BE_EVICTED)
         : Replies.refused(Status.NOT_FOUND, "invocation " + id + " is unknown");
   }
 }

@@ -38,8 +38,16 @@ final class InvocationTable {
   private final Allowance allowance;
   private final CallKeys callKeys;
 
+  /** The most ids that {@link #evicted} may have. */
+  private final long maxEvicted;
+
+  private EvictedIds evicted;
+
   /** The limits for the current command. */
   private Limits.Share room;
+
+  /** The number of accepted or ended invocations of each object and workflow. No value is 0. */
+  private final Map<ObjectId, Integer> callsByObject = new LinkedHashMap<>();
 
   /** The latest invocation of each idempotency key and workflow, as long as its output exists. */
   private final Map<CallKey, String> keys = new LinkedHashMap<>();
@@ -74,8 +82,10 @@ final class InvocationTable {
   /** Log time in milliseconds. */
   private long time;
 
-  InvocationTable(Limits limits, long time, CallKeys callKeys) {
-    this.time = time;
+  InvocationTable(Limits limits, MachineState state, CallKeys callKeys) {
+    time = state.time();
+    evicted = state.evicted();
+    maxEvicted = limits.maxEvictedIds(state.placement().partitions());
     this.callKeys = callKeys;
     journals = new JournalRoom(limits);
     allowance = new Allowance(limits);
@@ -98,7 +108,31 @@ final class InvocationTable {
 
   /** See {@link ServiceMachine#hasEnded}. */
   boolean hasEnded(String id) {
-    return ended(id) != null || (accepted(id) == null && callKeys.knows(id));
+    return ended(id) != null
+        || (accepted(id) == null && (evicted.contains(id) || callKeys.knows(id)));
+  }
+
+  EvictedIds evicted() {
+    return evicted;
+  }
+
+  void rememberEvicted(EndedInvocation invocation) {
+    evicted = evicted.with(invocation.getId(), invocation.getExpires(), maxEvicted);
+  }
+
+  void forgetEvicted(String id) {
+    evicted = evicted.without(id);
+  }
+
+  /** Returns whether an object or a workflow has a call that runs, or whose output is stored. */
+  boolean hasCall(ObjectId object) {
+    return callsByObject.containsKey(object);
+  }
+
+  private void countCall(ObjectId object, int change) {
+    if (!object.key().isEmpty() && callsByObject.merge(object, change, Integer::sum) == 0) {
+      callsByObject.remove(object);
+    }
   }
 
   Set<String> incomplete() {
@@ -182,6 +216,8 @@ final class InvocationTable {
     Invocation invocation = allowance.charge(old, changed);
     if (old != null) {
       journals.remove(old);
+    } else if (!invocation.state().getProvisional()) {
+      countCall(invocation.object(), 1);
     }
     journals.add(invocation);
     running = running.with(invocation.id(), invocation);
@@ -201,10 +237,14 @@ final class InvocationTable {
     running = running.without(invocation.id());
     incomplete.remove(invocation.id());
     journals.remove(invocation);
+    if (!invocation.state().getProvisional()) {
+      countCall(invocation.object(), -1);
+    }
   }
 
   void put(EndedInvocation invocation) {
     ended = ended.with(invocation.getId(), invocation);
+    countCall(ObjectId.of(invocation), 1);
     if (invocation.getPinnedUntil() > time) {
       pinned.add(invocation);
       pinnedWeight += weight(invocation);
@@ -279,6 +319,7 @@ final class InvocationTable {
   /** Removes and returns the ended invocations that have expired or for which there is no room. */
   List<EndedInvocation> expire(long newTime) {
     time = newTime;
+    evicted = evicted.advance(time);
     while (!pinned.isEmpty() && pinned.first().getPinnedUntil() <= time) {
       byExpiry.add(pinned.first());
       unpin(pinned.first());
@@ -316,6 +357,7 @@ final class InvocationTable {
     unpin(invocation);
     byExpiry.remove(invocation);
     ended = ended.without(invocation.getId());
+    countCall(ObjectId.of(invocation), -1);
     endedWeight -= weight(invocation);
     CallKey key = CallKey.of(invocation);
     if (key != null) {

@@ -70,12 +70,12 @@ final class Invocations {
     this.events = events;
     this.rules = rules;
     keys = new CallKeys(state.placement(), state.keys());
-    table = new InvocationTable(limits, state.time(), keys);
+    table = new InvocationTable(limits, state, keys);
     waits = new Waits(table);
     messages = new Messages(this, events, state);
     inputs = new LongInputs(this, limits.inputTimeoutMillis());
     deploymentChanges = new DeploymentChanges(deployments, this);
-    admission = new CallAdmission(limits, deployments, this);
+    admission = new CallAdmission(limits, deployments, objects, this);
     retention = new CallRetention(limits, deployments, objects, this);
     tickets = new RoomTickets(this);
     order = state.order();
@@ -189,7 +189,7 @@ final class Invocations {
       LogTimeDelays.convert(this);
     }
     keys.advance(time, room.getRetention());
-    table.expire(time).forEach(retention::deleted);
+    retention.deleted(table.expire(time));
     while (waits.timers.hasDue(time, quorumTime())) {
       fire(requireNonNull(waits.timers.pollDue(time, quorumTime())));
     }

@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.services.machine;
 
 import io.raftlessons.cluster.config.MemoryBudget;
+import io.raftlessons.cluster.idempotency.KeyTable;
 import io.raftlessons.cluster.log.Rules.Rule;
 import io.raftlessons.cluster.log.wire.Room;
 import io.raftlessons.cluster.services.protocol.FrameDecoder;
@@ -17,7 +18,8 @@ import java.time.Duration;
  * @param maxObjectBytes the most bytes of state and promises of one object or workflow, with 32
  *     added for each entry
  * @param maxStateBytes the most bytes of state and promises of all objects and workflows, with
- *     their keys and 128 added for each object
+ *     their keys and 128 added for each object. From version {@link #RETAINING} on, finished
+ *     workflows count towards {@link #maxFinishedBytes} instead
  * @param maxJournalEntries the most journal entries of one invocation
  * @param maxJournalBytes the total size of the journals of all invocations that have not ended. See
  *     {@link JournalRoom} for who may use how much of it
@@ -69,6 +71,12 @@ public record Limits(
    * records must not end the calls that have outgrown the earlier limits.
    */
   static final int RAISED = 3;
+
+  /**
+   * The version of the limits after a record of rule level 0.20. The state keeps this version for
+   * the same reason as {@link #RAISED}: a record with earlier rules would delete retained state.
+   */
+  static final int RETAINING = 4;
 
   /**
    * The most bytes of an input or of messages of a service in one command of the log. More bytes
@@ -160,6 +168,22 @@ public record Limits(
         inputTimeoutMillis,
         maxKeys,
         earlier);
+  }
+
+  /**
+   * Returns how much the state of all finished workflows may take before clients can start no
+   * further workflow, in bytes. All replicas must compute the same.
+   */
+  long maxFinishedBytes() {
+    return maxStateBytes - maxStateBytes / 4;
+  }
+
+  /**
+   * Returns how many {@link EvictedIds} one partition remembers. All partitions together get a
+   * sixteenth of the size of the outputs' room. All replicas must compute the same.
+   */
+  long maxEvictedIds(int partitions) {
+    return maxOutputBytes / 16 / KeyTable.KEY_BYTES / Math.max(1, partitions);
   }
 
   /**

@@ -126,11 +126,9 @@ final class LongInputs {
     if (running != null) {
       invocations.end(running, TIMED_OUT);
     }
-    // Unlike a purge, this keeps the promises that other calls have completed for a workflow.
     EndedInvocation ended = table.ended(id);
     if (ended != null) {
-      table.callKeys().forget(id);
-      table.remove(ended);
+      invocations.retention().discard(ended);
     }
   }
 

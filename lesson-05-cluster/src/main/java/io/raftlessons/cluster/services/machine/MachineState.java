@@ -27,6 +27,7 @@ import java.util.function.ToLongFunction;
  * @param ended the invocations that have ended, by id
  * @param histories the last states of the ended invocations whose journals are still stored, by id
  * @param keys the idempotency keys and workflows; see {@link CallKeys}
+ * @param evicted the ids of further calls that have ended
  * @param place the Raft group or the partition to which this state belongs
  * @param channels what this machine has exchanged with each place; empty before the division
  */
@@ -42,6 +43,7 @@ public record MachineState(
     PersistentMap<String, EndedInvocation> ended,
     PersistentMap<String, Invocation> histories,
     KeyTable keys,
+    EvictedIds evicted,
     Placement placement,
     Place place,
     List<Channel> channels) {
@@ -58,9 +60,20 @@ public record MachineState(
           PersistentMap.empty(),
           PersistentMap.empty(),
           KeyTable.UNUSED,
+          EvictedIds.NONE,
           Placement.NONE,
           Place.GROUP,
           List.of());
+
+  /** Returns whether the state has rule level 0.20, so that earlier releases must not read it. */
+  public boolean isRetaining() {
+    return limits >= Limits.RETAINING;
+  }
+
+  /** Returns the version of the limits for the states that take over the calls of this one. */
+  private int limitsAfterMove() {
+    return isRetaining() ? limits : Limits.NEWEST;
+  }
 
   /** Returns this state with a table of its keys. Builds the table if the state has none. */
   MachineState withKeys(Limits defaults) {
@@ -76,6 +89,7 @@ public record MachineState(
         ended,
         histories,
         keys.isInUse() ? keys : OldStates.collectKeys(this, defaults),
+        evicted,
         placement,
         place,
         channels);
@@ -104,7 +118,7 @@ public record MachineState(
                 new MachineState(
                     time,
                     0,
-                    Limits.NEWEST,
+                    limitsAfterMove(),
                     heap,
                     order + 1,
                     directory,
@@ -113,6 +127,7 @@ public record MachineState(
                     endedOf.get(at.number()),
                     historiesOf.get(at.number()),
                     at.isGroup() ? KeyTable.UNUSED : keys.of(at.partition(), partitions),
+                    at.isGroup() ? EvictedIds.NONE : evicted.of(at.partition(), partitions),
                     divided,
                     at,
                     at.isGroup() ? first.view() : unused))
@@ -154,7 +169,7 @@ public record MachineState(
     return new MachineState(
         max(all, MachineState::time),
         0,
-        Limits.NEWEST,
+        (int) max(all, MachineState::limitsAfterMove),
         max(all, MachineState::heap),
         max(all, MachineState::order),
         all.get(0).directory,
@@ -163,6 +178,7 @@ public record MachineState(
         join(all, MachineState::ended),
         join(all, MachineState::histories),
         keys,
+        EvictedIds.join(all.stream().map(MachineState::evicted).toList()),
         keys.isInUse() ? all.get(0).placement.joined() : Placement.NONE,
         Place.GROUP,
         List.of());

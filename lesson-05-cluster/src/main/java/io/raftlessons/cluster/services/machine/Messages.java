@@ -150,8 +150,10 @@ final class Messages {
     Invocation running = id == null ? null : table.accepted(id);
     if (ended != null) {
       sendResult(waiter, Notifications.result(ended.getOutput()));
-    } else if (running == null && id != null && table.callKeys().knows(id)) {
+    } else if (running == null && id != null && table.hasEnded(id)) {
       sendResult(waiter, Notifications.failure(410, Refusals.OUTPUT_DELETED));
+    } else if (running == null && id != null && table.evicted().mayLack(id)) {
+      sendResult(waiter, Notifications.failure(410, Refusals.MAY_BE_EVICTED));
     } else if (running == null) {
       sendResult(
           waiter,

@@ -129,7 +129,15 @@ public final class ServiceMachine {
       limitsVersion = Limits.RAISED;
       install(state());
     }
+    boolean beginsRetaining = beginsRetaining(room);
+    if (beginsRetaining) {
+      limitsVersion = Limits.RETAINING;
+      install(state());
+    }
     limit(command, room);
+    if (beginsRetaining) {
+      invocations.retention().adoptState(logTimeMillis);
+    }
     invocations.advance(logTimeMillis);
     delaysUseLogTime = room.getQuorumTime() == 0;
     if (command.getEpoch() < 1 && isOfLeader(command)) {
@@ -175,12 +183,17 @@ public final class ServiceMachine {
     };
   }
 
+  /** Returns whether a record with this room would be the first one of rule level 0.20. */
+  private boolean beginsRetaining(Room room) {
+    return limitsVersion < Limits.RETAINING && Rules.of(room).has(Rule.RETAINS_WORKFLOW_STATE);
+  }
+
   private void limit(ServiceCommand command, Room room) {
     Limits.Share share = share(command.getOthers(), room);
     invocations.limit(share, room);
     invocations.table().journals().limit(share, command.getOthers(), invocations.rules());
     invocations.table().allowance().limit(command.getOthers(), invocations.rules());
-    objects.limit(share, command.getFull());
+    objects.limit(share, command.getOthers(), command.getFull());
   }
 
   private Limits.Share share(Usage others, Room room) {
@@ -197,11 +210,15 @@ public final class ServiceMachine {
   }
 
   /**
-   * Returns whether a record at this time would fire a timer, let keys expire, or free the room of
-   * outputs.
+   * Returns whether a record at this time would fire a timer, let keys or the state of workflows
+   * expire, or free the room of outputs.
    */
   public boolean isOutdated(long logTimeMillis, Room room, Usage others) {
-    if (mustConvertDelays(room)) {
+    if (mustConvertDelays(room) || objects.firstExpired(logTimeMillis) != null) {
+      return true;
+    }
+    // Until its first record of level 0.20, a partition does not count its finished workflows.
+    if (beginsRetaining(room) && objects.view().size() > 0) {
       return true;
     }
     // The invoker waits on the monotonic clock, so it does not notice a jump of quorum time.
@@ -334,6 +351,11 @@ public final class ServiceMachine {
     return invocations.table().hasEnded(id);
   }
 
+  /** Returns whether an unknown id may belong to an evicted call that found no room for its id. */
+  public boolean mayHaveEvicted(String id) {
+    return invocations.table().evicted().mayLack(id);
+  }
+
   /** Returns the estimated heap that the state needs without its {@link #keys}, in bytes. */
   long heapBytes() {
     return objects.heapBytes() + invocations.table().heapBytes() + outboxes().weight();
@@ -354,12 +376,27 @@ public final class ServiceMachine {
     return limits.share(1, Usage.getDefaultInstance()).clients();
   }
 
-  /** Returns the size of the state of each service's objects and workflows, in bytes. */
+  /** Returns the size of each service's state without that of finished workflows, in bytes. */
   public Map<String, Long> stateBytesByService() {
-    return objects.weightByService();
+    return objects.live().byService();
   }
 
-  /** Returns the limit for the state of the objects and workflows of all partitions, in bytes. */
+  /** Returns what the finished workflows of each service take of {@link #finishedLimit}. */
+  public Map<String, Long> finishedBytesByService() {
+    return objects.finished().byService();
+  }
+
+  /** Returns the limit for the state of the finished workflows of all partitions, in bytes. */
+  public long finishedLimit() {
+    return newestLimits.forHeap(heap).maxFinishedBytes();
+  }
+
+  /** Returns how long a workflow that finishes keeps its state, unless its client wants more. */
+  public long workflowRetentionMillis(String service) {
+    return invocations.retention().ofWorkflow(service);
+  }
+
+  /** Returns the limit for the sum of {@link #stateBytesByService} of all partitions, in bytes. */
   public long stateLimit() {
     // Until a service is registered, the field "limits" has version 0, which lacks this limit.
     return newestLimits.forHeap(heap).maxStateBytes();
@@ -375,7 +412,8 @@ public final class ServiceMachine {
   Usage usage() {
     CallStacks stacks = invocations.table().journals().stacks();
     return Usage.newBuilder()
-        .setState(objects.weight())
+        .setState(objects.live().total())
+        .setFinishedWorkflows(objects.finished().total())
         .setJournals(invocations.table().journals().weight())
         .setLargestJournal(invocations.table().journals().largest())
         .setBlockedJournals(invocations.table().journals().blockedWeight())
@@ -577,6 +615,7 @@ public final class ServiceMachine {
         invocations.table().ended(),
         invocations.table().histories(),
         keys(),
+        invocations.table().evicted(),
         placement,
         place,
         outboxes().view());

@@ -187,6 +187,7 @@ public final class ServiceMachines {
                 (handler, bytes) ->
                     sum.putAllowance(handler, sum.getAllowanceOrDefault(handler, 0) + bytes));
         sum.setState(sum.getState() + one.getState())
+            .setFinishedWorkflows(sum.getFinishedWorkflows() + one.getFinishedWorkflows())
             .setJournals(sum.getJournals() + one.getJournals())
             .setLargestJournal(Math.max(sum.getLargestJournal(), one.getLargestJournal()))
             .setBlockedJournals(sum.getBlockedJournals() + one.getBlockedJournals())

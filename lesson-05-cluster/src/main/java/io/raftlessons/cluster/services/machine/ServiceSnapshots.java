@@ -76,6 +76,8 @@ public final class ServiceSnapshots {
         .setEnded(state.ended().size())
         .setHistories(state.histories().size())
         .setKeyTable(state.keys().isInUse())
+        .setEvictedIds(state.evicted().table().size() > 0)
+        .setEvictedIdsIncompleteUntil(state.evicted().incompleteUntil())
         .build()
         .writeDelimitedTo(out);
     for (Deployment deployment : state.directory().deployments().values()) {
@@ -101,6 +103,9 @@ public final class ServiceSnapshots {
     if (state.keys().isInUse()) {
       state.keys().writeTo(new DataOutputStream(out));
     }
+    if (header.getEvictedIds()) {
+      state.evicted().table().writeTo(new DataOutputStream(out));
+    }
     stream.write(ByteBuffer.allocate(Integer.BYTES).putInt((int) checksum.getValue()).array());
   }
 
@@ -113,6 +118,10 @@ public final class ServiceSnapshots {
     for (PersistentMap.Entry<String, Completion> promise : object.promises()) {
       stored.addPromises(
           Promise.newBuilder().setName(promise.key()).setResult(promise.value().toByteString()));
+    }
+    Retention retention = object.retention();
+    if (retention != null) {
+      stored.setRetainedUntil(retention.expires()).setFinishedRun(retention.run());
     }
     return stored.build();
   }
@@ -169,6 +178,7 @@ public final class ServiceSnapshots {
     PersistentMap<String, Invocation> histories = readInvocations(in, header.getHistories(), old);
     List<Channel> channels = readChannels(in, header);
     KeyTable keys = header.getKeyTable() ? KeyTable.read(in.numbers()) : KeyTable.UNUSED;
+    KeyTable evicted = header.getEvictedIds() ? KeyTable.read(in.numbers()) : KeyTable.UNUSED;
     in.readChecksum();
     ServiceDirectory directory = Deployments.directoryOf(deployments);
     check(directory.deployments().size() == deployments.size(), "deployment twice");
@@ -185,6 +195,7 @@ public final class ServiceSnapshots {
         ended,
         histories,
         keys,
+        new EvictedIds(evicted, header.getEvictedIdsIncompleteUntil()),
         before.isEmpty()
             ? new Placement(
                 header.getCluster(),
@@ -225,6 +236,10 @@ public final class ServiceSnapshots {
         object =
             object.withPromise(
                 promise.getName(), shared(result, held.promises().get(promise.getName())));
+      }
+      if (stored.getRetainedUntil() > 0) {
+        object =
+            object.withRetention(new Retention(stored.getRetainedUntil(), stored.getFinishedRun()));
       }
       add(ids, objects, id, object);
     }

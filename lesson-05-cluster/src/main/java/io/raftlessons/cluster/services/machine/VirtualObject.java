@@ -13,18 +13,34 @@ import org.jspecify.annotations.Nullable;
  *     bytes are possible
  * @param promises the results of promises by name, without completion ids
  * @param weight the size of everything in bytes, with {@link #ENTRY_OVERHEAD} for each entry
+ * @param retention null unless this is a finished workflow, or a workflow that has not run and has
+ *     lost the output of a call
  */
 public record VirtualObject(
     PersistentMap<String, ByteString> values,
     PersistentMap<String, Completion> promises,
-    long weight) {
+    long weight,
+    @Nullable Retention retention) {
   static final VirtualObject EMPTY =
-      new VirtualObject(PersistentMap.empty(), PersistentMap.empty(), 0);
+      new VirtualObject(PersistentMap.empty(), PersistentMap.empty(), 0, null);
 
   private static final int ENTRY_OVERHEAD = 32;
 
   int size() {
     return values.size() + promises.size();
+  }
+
+  boolean isFinishedWorkflow() {
+    return retention != null && !retention.run().isEmpty();
+  }
+
+  /** Returns the log time at which the retention ends; 0 if there is no retention. */
+  long retainedUntil() {
+    return retention == null ? 0 : retention.expires();
+  }
+
+  VirtualObject withRetention(@Nullable Retention changed) {
+    return new VirtualObject(values, promises, weight, changed);
   }
 
   @Nullable ByteString value(ByteString key) {
@@ -36,7 +52,8 @@ public record VirtualObject(
     return new VirtualObject(
         rest.values.with(text(key), value),
         promises,
-        rest.weight + ENTRY_OVERHEAD + key.size() + value.size());
+        rest.weight + ENTRY_OVERHEAD + key.size() + value.size(),
+        retention);
   }
 
   VirtualObject without(ByteString key) {
@@ -46,11 +63,12 @@ public record VirtualObject(
         : new VirtualObject(
             values.without(text(key)),
             promises,
-            weight - ENTRY_OVERHEAD - key.size() - value.size());
+            weight - ENTRY_OVERHEAD - key.size() - value.size(),
+            retention);
   }
 
   VirtualObject withoutValues() {
-    VirtualObject rest = EMPTY;
+    VirtualObject rest = EMPTY.withRetention(retention);
     for (PersistentMap.Entry<String, Completion> promise : promises) {
       rest = rest.withPromise(promise.key(), promise.value());
     }
@@ -58,7 +76,7 @@ public record VirtualObject(
   }
 
   VirtualObject withoutPromises() {
-    VirtualObject rest = EMPTY;
+    VirtualObject rest = EMPTY.withRetention(retention);
     for (PersistentMap.Entry<String, ByteString> value : values) {
       rest = rest.with(bytes(value.key()), value.value());
     }
@@ -70,7 +88,8 @@ public record VirtualObject(
     return new VirtualObject(
         values,
         promises.with(name, result),
-        weight + ENTRY_OVERHEAD + name.length() + result.getSerializedSize());
+        weight + ENTRY_OVERHEAD + name.length() + result.getSerializedSize(),
+        retention);
   }
 
   public static ByteString bytes(String key) {

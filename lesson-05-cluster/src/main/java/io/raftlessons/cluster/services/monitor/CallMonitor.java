@@ -16,12 +16,14 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -277,8 +279,10 @@ public final class CallMonitor {
     List<String> problems = new ArrayList<>();
     journals.problem().ifPresent(problems::add);
     StateReport state = StateReport.of(partitions.stream().map(Partition::machine).toList());
-    state.problem().ifPresent(problems::add);
-    state.problem().ifPresent(this::warnOfState);
+    List<String> ofState =
+        Stream.of(state.problem(), state.finished().problem()).flatMap(Optional::stream).toList();
+    problems.addAll(ofState);
+    warnOfState(ofState);
     problems.addAll(stuck.problems());
     List<String> notes = new ArrayList<>(stuck.notes());
     if (now.isPresent()) {
@@ -295,10 +299,10 @@ public final class CallMonitor {
             stuck.blockedCalls());
   }
 
-  private void warnOfState(String problem) {
-    if (loop.now() >= nextStateWarning) {
+  private void warnOfState(List<String> problems) {
+    if (!problems.isEmpty() && loop.now() >= nextStateWarning) {
       nextStateWarning = loop.now() + STATE_WARNING_NANOS;
-      LOG.warn(problem);
+      problems.forEach(LOG::warn);
     }
   }
 

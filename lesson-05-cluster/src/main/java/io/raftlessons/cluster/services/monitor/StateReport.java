@@ -11,13 +11,16 @@ import java.util.TreeMap;
 /**
  * How much of its limit the state of all objects and workflows uses. Immutable.
  *
- * @param bytesByService the size of the state of each service that has any
+ * @param bytesByService the size of the state of each service that has any, without finished
+ *     workflows
  * @param limitBytes the total size from which calls that add state wait
+ * @param finished the finished workflows, which have a limit of their own
  */
-public record StateReport(Map<String, Long> bytesByService, long limitBytes) {
-  public static final StateReport EMPTY = new StateReport(Map.of(), 0);
+public record StateReport(
+    Map<String, Long> bytesByService, long limitBytes, WorkflowReport finished) {
+  public static final StateReport EMPTY = new StateReport(Map.of(), 0, WorkflowReport.EMPTY);
 
-  private static final int WARNING_PERCENT = 80;
+  static final int WARNING_PERCENT = 80;
 
   /** Adds up the state of all partitions. The cost does not depend on the number of objects. */
   static StateReport of(List<ServiceMachine> machines) {
@@ -29,7 +32,7 @@ public record StateReport(Map<String, Long> bytesByService, long limitBytes) {
     }
     // A partition learns of a larger heap only with the next command of its leader.
     long limit = machines.stream().mapToLong(ServiceMachine::stateLimit).max().orElseThrow();
-    return new StateReport(ImmutableMap.copyOf(sums), limit);
+    return new StateReport(ImmutableMap.copyOf(sums), limit, WorkflowReport.of(machines));
   }
 
   public long usedBytes() {
@@ -48,7 +51,7 @@ public record StateReport(Map<String, Long> bytesByService, long limitBytes) {
     return Optional.of(
         String.format(
             Locale.ROOT,
-            "the state of all objects and workflows is at least %d %% full. At its limit of %d MiB, all calls that add state wait. The most state is held by %s. 'cluster services state SERVICE' lists the keys, also those of finished workflows. Delete state that you no longer need with 'cluster services state SERVICE KEY --clear', or that of all keys with 'cluster services state SERVICE --clear' while no call uses that state. Or restart all nodes, one at a time, with a larger 'heap': each GiB that you set holds about 185 MiB",
+            "the state of all objects and workflows is at least %d %% full. At its limit of %d MiB, all calls that add state wait. The most state is held by %s. 'cluster services state SERVICE' lists the keys. Delete state that you no longer need with 'cluster services state SERVICE KEY --clear', or that of all keys with 'cluster services state SERVICE --clear' while no call uses that state. Or restart all nodes, one at a time, with a larger 'heap': each GiB that you set holds about 185 MiB",
             percent,
             limitBytes >> 20,
             LargestHolders.names(bytesByService)));
@@ -62,6 +65,7 @@ public record StateReport(Map<String, Long> bytesByService, long limitBytes) {
    */
   public String dataHolders(long builtInBytes, long callBytes) {
     Map<String, Long> all = new TreeMap<>(bytesByService);
+    finished.bytesByService().forEach((service, bytes) -> all.merge(service, bytes, Long::sum));
     all.put("the built-in services", builtInBytes);
     all.put("the journals and outputs of calls", callBytes);
     return LargestHolders.names(all);

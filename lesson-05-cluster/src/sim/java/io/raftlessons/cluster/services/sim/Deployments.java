@@ -63,6 +63,20 @@ final class Deployments {
     return put(withoutServices("abandoning").addServices(service));
   }
 
+  /** Returns a deployment with only the {@link ApprovalWorkflow}. */
+  ServiceCommand approvals(long retentionMillis) {
+    times.setRetention(retentionMillis);
+    Service.Builder service =
+        Service.newBuilder()
+            .setName(ApprovalWorkflow.SERVICE)
+            .setType(Service.Type.WORKFLOW)
+            .addHandlers(handler(ApprovalWorkflow.PAY, Handler.Type.WORKFLOW));
+    for (String name : ApprovalWorkflow.SHARED_HANDLERS) {
+      service.addHandlers(handler(name, Handler.Type.SHARED));
+    }
+    return put(withoutServices("approvals").addServices(service));
+  }
+
   private static Deployment.Builder withoutServices(String name) {
     return Deployment.newBuilder()
         .setId("dp_" + name)

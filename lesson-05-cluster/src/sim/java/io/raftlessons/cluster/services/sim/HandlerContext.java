@@ -9,8 +9,10 @@ import io.raftlessons.cluster.services.protocol.wire.AttachInvocationCommand;
 import io.raftlessons.cluster.services.protocol.wire.CallCommand;
 import io.raftlessons.cluster.services.protocol.wire.ClearStateCommand;
 import io.raftlessons.cluster.services.protocol.wire.CompleteAwakeableCommand;
+import io.raftlessons.cluster.services.protocol.wire.CompletePromiseCommand;
 import io.raftlessons.cluster.services.protocol.wire.Completion;
 import io.raftlessons.cluster.services.protocol.wire.OneWayCallCommand;
+import io.raftlessons.cluster.services.protocol.wire.PeekPromiseCommand;
 import io.raftlessons.cluster.services.protocol.wire.RunCommand;
 import io.raftlessons.cluster.services.protocol.wire.SetStateCommand;
 import io.raftlessons.cluster.services.protocol.wire.SleepCommand;
@@ -255,6 +257,28 @@ final class HandlerContext {
             .setInvocationId(invocation)
             .setResultCompletionId(completion)
             .build());
+    return completion;
+  }
+
+  /** Gives a promise its result, and returns the completion id of the confirmation. */
+  int completePromise(String name, String value) {
+    int completion = ++lastCompletion;
+    command(
+        MessageType.COMPLETE_PROMISE,
+        CompletePromiseCommand.newBuilder()
+            .setKey(name)
+            .setCompletionValue(Value.newBuilder().setContent(ByteString.copyFromUtf8(value)))
+            .setResultCompletionId(completion)
+            .build());
+    return completion;
+  }
+
+  /** Asks whether a promise has a result, and returns the completion id. */
+  int peekPromise(String name) {
+    int completion = ++lastCompletion;
+    command(
+        MessageType.PEEK_PROMISE,
+        PeekPromiseCommand.newBuilder().setKey(name).setResultCompletionId(completion).build());
     return completion;
   }
 

@@ -25,6 +25,24 @@ record RunLimits(AttemptOptions attempts, SendWindows.Sizes windows, Limits serv
     return new RunLimits(attempts, DEFAULTS.windows(), DEFAULTS.services());
   }
 
+  /** Draws limits under which outputs are evicted at once, and calls expire within seconds. */
+  static RunLimits expiring(SimRandom random) {
+    Limits usual = DEFAULTS.services();
+    Limits services =
+        new Limits(
+            usual.maxMessageBytes(),
+            usual.maxKeyLength(),
+            usual.maxObjectBytes(),
+            random.chance(0.5) ? random.between(1_500, 3_000) : usual.maxStateBytes(),
+            usual.maxJournalEntries(),
+            usual.maxJournalBytes(),
+            random.chance(0.7) ? random.between(1_000, 5_000) : usual.maxOutputBytes(),
+            usual.maxDeployments(),
+            random.between(1_000, 2_000),
+            usual.keyedRetentionMillis());
+    return new RunLimits(DEFAULTS.attempts(), DEFAULTS.windows(), services);
+  }
+
   /** Draws tiny limits. Each run leaves some limits wide, or the tightest would hide the others. */
   static RunLimits tiny(
       SimRandom random,
@@ -104,6 +122,10 @@ record RunLimits(AttemptOptions attempts, SendWindows.Sizes windows, Limits serv
 
   boolean evictsOutputs() {
     return services.maxOutputBytes() < DEFAULTS.services().maxOutputBytes();
+  }
+
+  boolean expiresSoon() {
+    return services.outputRetentionMillis() < DEFAULTS.services().outputRetentionMillis();
   }
 
   boolean discardsInputsSoon() {

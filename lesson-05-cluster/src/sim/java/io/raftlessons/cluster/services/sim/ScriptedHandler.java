@@ -199,7 +199,9 @@ final class ScriptedHandler {
   /** Returns the text of a result, which must be that of this call. */
   private String resultOf(Program callee, Completion result) {
     String text = text(result);
-    boolean isEvicted = limits.evictsOutputs() && text.contains("its output was deleted");
+    boolean isEvicted =
+        limits.evictsOutputs()
+            && (result.getFailure().getCode() == 410 || text.contains("its output was deleted"));
     if (isEvicted || limits.isNamedBy(text)) {
       return "limit";
     }

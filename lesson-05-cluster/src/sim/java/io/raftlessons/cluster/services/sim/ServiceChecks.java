@@ -39,6 +39,9 @@ final class ServiceChecks {
   /** The log index up to which the commands were checked. All servers apply the same ones. */
   private long checkedTo;
 
+  /** The log time of the command at {@link #checkedTo}, in milliseconds. */
+  private long logTimeMillis;
+
   /** The running invocations before the current command, by id. */
   private Map<String, Invocation> known = new TreeMap<>();
 
@@ -58,6 +61,10 @@ final class ServiceChecks {
     order = new ObjectOrderCheck(reach);
     approvals = new ApprovalCheck(reach);
     raisedLimits = new RaisedLimitsCheck(limits, reach);
+  }
+
+  long logTimeMillis() {
+    return logTimeMillis;
   }
 
   void applied(
@@ -85,6 +92,7 @@ final class ServiceChecks {
     }
     if (index > checkedTo) {
       checkedTo = index;
+      logTimeMillis = machine.logTimeMillis();
       check(command, reply.getStatus(), machine);
       suspensions.checkNoLostWakeUp(running);
       order.check(index, running);

@@ -299,7 +299,7 @@ final class ServiceClients {
     return newId(target.service(), target.key());
   }
 
-  private String newId(String service, String key) {
+  String newId(String service, String key) {
     byte[] unique = new byte[InvocationIds.UNIQUE_BYTES];
     random.nextBytes(unique);
     return InvocationIds.create(service, key, unique);
@@ -365,8 +365,10 @@ final class ServiceClients {
           if (active && limits.hasSmallJournals()) {
             approve(Target.random(1, random));
           }
-          // No key expires within a run.
-          boolean isFinal = Refusals.KEYS_FULL.equals(refusal.getMessage());
+          // Neither a key nor a workflow expires within a run.
+          boolean isFinal =
+              Refusals.KEYS_FULL.equals(refusal.getMessage())
+                  || Refusals.WORKFLOWS_FULL.equals(refusal.getMessage());
           if (call.requestsInDoubt == 0 && (isFinal || random.chance(0.5))) {
             world.reach().count("full: client gives up");
             calls.remove(call);
@@ -390,9 +392,11 @@ final class ServiceClients {
     }
     String reason = String.valueOf(refusal.getMessage());
     String limit =
-        reason.equals(Refusals.KEYS_FULL)
-            ? "the keys"
-            : reason.contains("journals") ? "the journals" : "a window";
+        switch (reason) {
+          case Refusals.KEYS_FULL -> "the keys";
+          case Refusals.WORKFLOWS_FULL -> "finished workflows";
+          default -> reason.contains("journals") ? "the journals" : "a window";
+        };
     world.reach().count("full: call refused by " + limit);
   }
 

@@ -168,6 +168,12 @@ final class ServiceSession implements HandlerContext.Attempt {
             context,
             process.clockMillis());
       }
+      if (path.contains("/" + ApprovalWorkflow.SERVICE + "/")) {
+        return ApprovalWorkflow.run(
+            path.substring(path.lastIndexOf('/') + 1),
+            input.getValue().getContent().toStringUtf8(),
+            context);
+      }
       Program program = Program.parse(input.getValue().getContent());
       ScriptedHandler handler =
           new ScriptedHandler(process::clockMillis, process.limits(), process.failures());

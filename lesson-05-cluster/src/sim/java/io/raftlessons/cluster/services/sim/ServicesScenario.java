@@ -14,6 +14,7 @@ import io.raftlessons.cluster.router.Router;
 import io.raftlessons.cluster.services.ServiceCommands;
 import io.raftlessons.cluster.services.calls.ServiceCalls;
 import io.raftlessons.cluster.services.machine.Limits;
+import io.raftlessons.cluster.services.machine.Placement;
 import io.raftlessons.cluster.services.machine.ServiceMachine;
 import io.raftlessons.cluster.services.machine.SuspensionRules;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
@@ -43,6 +44,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -62,7 +64,8 @@ import java.util.stream.Stream;
  * although half of these runs lack slots or file descriptors, and a quarter have a short inactivity
  * timeout. The runs that lack slots or file descriptors end with the {@link AbandonedClosureCheck}.
  * Two other seeds in eight have tiny {@link RunLimits}. A quarter of those begin with the rules of
- * version 0.16, whose limits rise during the calls.
+ * version 0.16, whose limits rise during the calls. One seed in 16 has retentions of a few seconds,
+ * and only the clients of the {@link RetentionCheck}.
  */
 public final class ServicesScenario implements Scenario {
   private static final long MILLI = 1_000_000;
@@ -144,6 +147,8 @@ public final class ServicesScenario implements Scenario {
                 earlier);
       } else if (Math.floorMod(seed, 16) == 15) {
         limits = RunLimits.crowded(random, partitions);
+      } else if (Math.floorMod(seed, 16) == 13) {
+        limits = RunLimits.expiring(random);
       } else {
         limits = RunLimits.DEFAULTS;
       }
@@ -210,7 +215,7 @@ public final class ServicesScenario implements Scenario {
           node.raft().latestSnapshot().map(SnapshotMeta::getIndex).orElse(0L));
       if (oldRulesUntil > 0) {
         node.capacity().use(oldRules);
-      } else if (limits.evictsOutputs()) {
+      } else if (limits.evictsOutputs() || limits.expiresSoon()) {
         // Until its version is stored, a cluster has the rules of version 0.4. Those forget a call
         // with its output, so they promise a single run only if no output is evicted.
         node.capacity().use(RuleLevel.LATEST);
@@ -261,6 +266,36 @@ public final class ServicesScenario implements Scenario {
     @Override
     public void play() {
       ids.forEach(world::start);
+      if (limits.expiresSoon()) {
+        playRetentions();
+      } else {
+        playPrograms();
+      }
+      finish("servers", this::haveConverged);
+      demandEqualSnapshots();
+    }
+
+    private void playRetentions() {
+      RetentionCheck retention =
+          new RetentionCheck(world, random.split(), clients, limits, this::logTimeOfWorkflow);
+      register(deployments.approvals(retention.retentionMillis()));
+      retention.begin();
+      playFaults();
+      retention.finish(
+          this::finish,
+          () ->
+              servers.values().stream()
+                  .flatMap(this::machinesOf)
+                  .anyMatch(machine -> machine.objects().size() > 0));
+    }
+
+    private long logTimeOfWorkflow(String key) {
+      Placement placement = new Placement(0, partitions, Collections.emptySortedSet());
+      Place place = Place.of(placement.of(ApprovalWorkflow.SERVICE, key, "", ""));
+      return checks.get(place.number()).logTimeMillis();
+    }
+
+    private void playPrograms() {
       boolean isPlanned = Math.floorMod(world.seed(), 8) == 7;
       if (isPlanned) {
         services.runWithoutFaults();
@@ -298,8 +333,6 @@ public final class ServicesScenario implements Scenario {
         register(abandoned.deployment());
         abandoned.check(this::finish);
       }
-      finish("servers", this::haveConverged);
-      demandEqualSnapshots();
     }
 
     private void register(ServiceCommand deployment) {

@@ -102,8 +102,8 @@ class ClusterMachineTest {
 
   @Test
   void snapshotOfALaterFormatIsRefused() {
-    assertThatThrownBy(() -> machine.restore(new ByteArrayInputStream(new byte[] {0, 5})))
-        .hasMessage("snapshot format 5 of the cluster, this server reads formats up to 4");
+    assertThatThrownBy(() -> machine.restore(new ByteArrayInputStream(new byte[] {0, 6})))
+        .hasMessage("snapshot format 6 of the cluster, this server reads formats up to 5");
   }
 
   @Test

@@ -55,6 +55,14 @@ class SharedLimitsReportTest {
     }
   }
 
+  /** Lets workflows store a document each, and keep running. */
+  private void storeInRunningWorkflows(int documents) {
+    for (int i = 0; i < documents; i++) {
+      String id = cluster.call("Signup/anna" + cluster.commands() + "/run", "");
+      cluster.says(id, setState("text", DOCUMENT));
+    }
+  }
+
   private CallReport scan() {
     loop.advance(Duration.ofSeconds(1).toNanos());
     return monitor.report();
@@ -71,23 +79,37 @@ class SharedLimitsReportTest {
     store("Counter", "add", 79);
     assertThat(scan().problems()).isEmpty();
 
-    store("Signup", "run", 1);
+    storeInRunningWorkflows(1);
     assertThat(laterProblems())
         .contains("80 % full", "held by Counter.", "SERVICE --clear")
         .doesNotContain("anna");
 
-    store("Signup", "run", 10);
+    storeInRunningWorkflows(10);
     assertThat(laterProblems()).contains("90 % full", "held by Counter, Signup.");
   }
 
   @Test
+  void finishedWorkflowsAreAProblemFromEightyPercentOfTheirRoomOnThatNamesTheirRetention() {
+    store("Counter", "add", 70);
+    store("Signup", "run", 59);
+    assertThat(scan().problems()).isEmpty();
+
+    store("Signup", "run", 1);
+    assertThat(scan().problems())
+        .singleElement()
+        .asString()
+        .contains("finished workflows is at least 80 % full", "held by Signup (retention 10m).");
+  }
+
+  @Test
   void deletionOfStateEndsTheProblem() {
-    store("Signup", "run", 90);
+    store("Signup", "run", 70);
+    assertThat(scan().problems()).isNotEmpty();
     ClearState clear = ClearState.newBuilder().setService("Signup").build();
     for (Place place : Place.partitions(3)) {
       cluster.apply(place, ServiceCommand.newBuilder().setClearState(clear));
     }
-    assertThat(scan().state().bytesByService()).isEmpty();
+    assertThat(scan().state().finished().bytesByService()).isEmpty();
     assertThat(scan().problems()).isEmpty();
   }
 
@@ -104,6 +126,7 @@ class SharedLimitsReportTest {
   @Test
   void sizesOfTheServicesSurviveARestore() throws IOException {
     store("Counter", "add", 5);
+    store("Signup", "run", 5);
     StateReport before = scan().state();
     cluster.restore(cluster.snapshot());
     assertThat(scan().state()).isEqualTo(before);

@@ -95,7 +95,11 @@ public class ServicesSimulationTest extends SimulationSuite {
         "full: call passes stalled calls",
         "call passes handlers whose closure fails",
         "call passes handlers whose closure never starts",
-        "full: attempt waits for memory");
+        "full: attempt waits for memory",
+        "retention: status stays",
+        "retention: decision stays",
+        "retention: early decision stays",
+        "retention: output stays");
   }
 
   @Override
@@ -104,6 +108,9 @@ public class ServicesSimulationTest extends SimulationSuite {
         "long input: discarded by INVOKE",
         "long input: discarded by DUE",
         "full: approval gets in",
+        "retention: status 410 for a known id",
+        "retention: status 410 for any id",
+        "retention: new workflow is refused",
         "raised limits: journal outgrows the earlier limit",
         "raised limits: object outgrows the earlier limit",
         "call answered",
