@@ -87,6 +87,15 @@ class NodeProcessTest {
   }
 
   @Test
+  void pageLearnsWhyANodeWithoutItsPeersIsNotReady() throws Exception {
+    JsonNode details = start(true);
+    assertThat(details.path("status").asString()).isEqualTo("no leader is known");
+    assertThat(details.path("partitions").findValuesAsString("status"))
+        .isNotEmpty()
+        .doesNotContain("active");
+  }
+
+  @Test
   void firstNodesStartWithTheSameConfigurationAndKeepIt() throws Exception {
     for (boolean bootstrap : List.of(true, true, false)) {
       JsonNode configuration = latestConfiguration(bootstrap);
