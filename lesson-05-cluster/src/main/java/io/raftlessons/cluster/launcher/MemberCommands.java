@@ -167,12 +167,13 @@ final class MemberCommands extends BaseCommand {
       long lag = nonvoter ? 0 : awaitRecords(name, cluster, deadline);
       report(answer);
       if (lag > 0) {
-        out()
-            .printf(
+        throw new CommandException(
+            String.format(
                 Locale.ROOT,
-                "warning: %s still lacks %d records. Do not stop another node until 'cluster doctor' finds no problem%n",
+                "%s still lacks %d records, and goes on catching up. Do not stop another node yet. 'cluster add %d' waits again",
                 name,
-                lag);
+                lag,
+                target.node));
       }
     } catch (CompletionException e) {
       String why = Reasons.of(requireNonNull(e.getCause()));
@@ -338,11 +339,9 @@ final class MemberCommands extends BaseCommand {
     report(answer);
     if (answer.has("warning")) {
       // With too few voters, no partition can begin the segment for which this command would wait.
-      out()
-          .printf(
-              "%s was not stopped, and its data was not deleted. To replace the node under its name, stop it, move its data directory away, and add it again. Otherwise repeat this command when the cluster accepts writes again%n",
-              name);
-      return;
+      throw new CommandException(
+          "%s is no member any more, but it was not stopped, and its data was not deleted, because the cluster may still need that data. To replace the node under its name, stop it, move its data directory away, and add it again. Otherwise repeat this command when the cluster accepts writes again"
+              .formatted(name));
     }
     awaitCopies(name, cluster);
     cluster

@@ -118,11 +118,12 @@ class ChangeCommandsTest {
   }
 
   @Test
-  void addWarnsIfTheNewVoterStillLacksRecordsAtItsTimeLimit() {
+  void addFailsIfTheNewVoterStillLacksRecordsAtItsTimeLimit() {
     cluster.letNode4Lag(40);
     cluster.thenSays(changed(12, true, Standing.VOTER));
-    assertDone(
-        commands.run("add", "4", "--seconds", "1"), "warning: node-4 still lacks 60 records");
+    Result result = commands.run("add", "4", "--seconds", "1");
+    assertThat(result.out()).contains("node-4 is a voter");
+    assertFails(result, "node-4 still lacks 60 records", "'cluster add 4'");
   }
 
   @Test
@@ -240,13 +241,13 @@ class ChangeCommandsTest {
 
   /** The command reads the field {@code warning} of the admin port's answer. */
   @Test
-  void removalWithAWarningPrintsItAndKeepsTheNodeAndItsData() {
+  void removalWithAWarningFailsAndKeepsTheNodeAndItsData() {
     Answer.Builder answer = changed(12, true, Standing.NO_MEMBER);
     answer.getChangedBuilder().setWarning("too few voters");
     cluster.thenSays(answer);
     Result result = commands.run("remove", "4");
-    assertDone(result, "node-4 is removed");
-    assertThat(result.out()).contains("warning: too few voters", "its data was not deleted");
+    assertThat(result.out()).contains("node-4 is removed", "warning: too few voters");
+    assertFails(result, "its data was not deleted");
     assertThat(cluster.launched).isEmpty();
   }
 
