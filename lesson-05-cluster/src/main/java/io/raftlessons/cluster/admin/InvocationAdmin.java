@@ -28,6 +28,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -186,7 +187,10 @@ final class InvocationAdmin {
   private boolean isKnownToHaveEnded(String id) {
     // A node that is catching up cannot read yet, but can still pass the change on to the leader.
     return ServiceAdmin.await(
-        calls.read(id, machine -> machine.hasEnded(id)).exceptionally(failure -> false));
+        calls
+            .read(id, machine -> machine.hasEnded(id))
+            .exceptionally(failure -> false)
+            .completeOnTimeout(false, ServiceAdmin.TIMEOUT_NANOS / 10, TimeUnit.NANOSECONDS));
   }
 
   private void changeOne(Context ctx) {
