@@ -21,7 +21,7 @@ class PhoneBrowserTest extends SiteInChromium {
         for (const article of all('article')) article.style.display = 'block';
         for (const fold of all('article details')) fold.open = true;
         return all('article img')
-            .filter(picture => picture.clientWidth < 0.7 * picture.naturalWidth)
+            .filter(picture => !picture.closest('.on-paper') && picture.clientWidth < 0.7 * picture.naturalWidth)
             .map(picture => picture.src);
       }""";
 

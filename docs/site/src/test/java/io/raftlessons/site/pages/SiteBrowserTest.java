@@ -731,7 +731,7 @@ class SiteBrowserTest extends SiteInChromium {
     page.evaluate(
         """
         progress.record('raft', progress.codeOf([workbench.files[0].name]),
-            {1: 'passed', 2: 'passed', 3: 'passed'}, '100 of 100 points')""");
+            {1: 'passed', 2: 'passed', 3: 'passed'}, {score: '100 of 100 points'})""");
     assertThat(page.locator(".chip[data-state=passed]:not(.old)")).hasCount(3);
     assertThat(stepMarks()).hasText(new String[] {"passed", "passed", "passed"});
     append("// edited");
