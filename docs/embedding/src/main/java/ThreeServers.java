@@ -10,7 +10,7 @@ import java.nio.file.Path;
 public final class ThreeServers {
   private static final long FINGERPRINT = 731_904_268; // Choose another number for each new group.
 
-  /** The first members of the group. Never edit this list after the first start. */
+  /** The first members of the group. The leader makes all later changes. */
   private static final Configuration FOUNDERS =
       Configuration.newBuilder()
           .addServers(Configurations.voter("s1", "127.0.0.1:7001"))

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +66,7 @@ public final class MachineCursor {
     if (!(machine instanceof DurableStateMachine durable)) {
       return new MachineCursor(machine);
     }
-    Checkpoint stored = durable.checkpoint();
+    Checkpoint stored = checkpointOf(durable);
     if (stored == null || !isValid(stored)) {
       throw new IOException(
           "the state machine returned the invalid checkpoint "
@@ -96,6 +97,12 @@ public final class MachineCursor {
       stable.save(state);
     }
     return new MachineCursor(machine, state.getStorage(), stored);
+  }
+
+  private static @Nullable Checkpoint checkpointOf(DurableStateMachine durable) throws IOException {
+    AtomicReference<@Nullable Checkpoint> stored = new AtomicReference<>();
+    MachineGuard.run(() -> stored.set(durable.checkpoint()));
+    return stored.get();
   }
 
   private static boolean isValid(Checkpoint stored) {

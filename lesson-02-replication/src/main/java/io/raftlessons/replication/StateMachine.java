@@ -20,8 +20,9 @@ import java.util.List;
  * calls at the same time. The queries of {@link ReplicationNode#read} run on the same loop.
  *
  * <p>The machine must be empty at each start of its server. A machine that keeps its state, for
- * example in a database, implements {@link DurableStateMachine}. The server cannot detect a machine
- * that an earlier server has used, such as a singleton, and applies the commands to it again.
+ * example in a database, implements {@link DurableStateMachine}. The builder refuses a machine in
+ * memory that an earlier server has used, such as a singleton. {@code Raft.create} does not, and
+ * applies the commands to it again.
  *
  * <p>An <em>exception</em> below means everything that a call can throw: also an {@link Error}, and
  * a checked exception of Kotlin or Lombok. If a call of {@code apply}, {@code snapshot} or a query
