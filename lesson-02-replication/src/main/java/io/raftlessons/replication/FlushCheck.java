@@ -23,6 +23,7 @@ final class FlushCheck {
   private final Supplier<Optional<List<String>>> callingBuffers;
 
   // Many calls of one kind must not thin out the sample of another kind.
+  private final Sample byteSeries = new Sample();
   private final Sample smallWrites = new Sample();
   private final Sample largeWrites = new Sample();
   private final Sample flushes = new Sample();
@@ -33,6 +34,9 @@ final class FlushCheck {
   /** Whether the view has written to the stream, closed it, or flushed it through a buffer. */
   private boolean isCalled;
 
+  /** The number of bytes that the view has written one by one. */
+  private long singleBytes;
+
   /**
    * @param callingBuffers works like {@link CallingBuffers#find}
    */
@@ -40,9 +44,12 @@ final class FlushCheck {
     this.callingBuffers = callingBuffers;
   }
 
-  /** Notes the write of a single byte, which needs no inspection because buffers write arrays. */
   void wroteByte() {
     isCalled = true;
+    // Buffers write arrays, but a FilterOutputStream below a buffer passes them on byte by byte.
+    if (++singleBytes % FULL_BUFFER_BYTES == 0) {
+      inspect(byteSeries).ifPresent(unflushed::addAll);
+    }
   }
 
   void wroteArray(int length) {
@@ -87,7 +94,7 @@ final class FlushCheck {
           "writeTo has not flushed its "
               + String.join(" and its ", unflushed)
               + ", so the snapshot may lack its end. Add a call of close() on the outermost stream"
-              + " or Writer at the end of writeTo"
+              + " or Writer at the end of writeTo. Each stream below it must pass that call on"
               + CONSEQUENCE);
     }
   }

@@ -12,6 +12,7 @@ import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.ObjectOutputStream;
 import java.io.OutputStream;
@@ -111,6 +112,27 @@ class FlushCheckTest {
   }
 
   @Test
+  void writerAboveAStreamThatPassesSingleBytesIsRefusedUnlessFlushed() throws IOException {
+    String text = names(LARGE);
+    assertRefused(out -> writer(new FilterOutputStream(out)).write(text));
+    assertThat(written(out -> writer(new FilterOutputStream(out)).append(text).flush()))
+        .hasSize(text.length());
+  }
+
+  @Test
+  void refusalSaysThatOwnStreamsMustPassOnTheClose() {
+    Snapshot view =
+        out ->
+            new GZIPOutputStream(
+                    new DataOutputStream(out) {
+                      @Override
+                      public void close() {}
+                    })
+                .close();
+    assertThatThrownBy(() -> written(view)).hasMessageContaining("must pass that call on");
+  }
+
+  @Test
   void unflushedWriterInsideAFactoryIsRefused() {
     assertRefused(Snapshot.ofData(out -> writer(out).write(names(LARGE))));
   }
@@ -194,6 +216,21 @@ class FlushCheckTest {
     }
     assertThat(walks).hasValueLessThan(1_500);
     assertThatCode(check::requireComplete).doesNotThrowAnyException();
+  }
+
+  @Test
+  void millionsOfSingleBytesCauseFewStackWalks() {
+    AtomicInteger walks = new AtomicInteger();
+    FlushCheck check =
+        new FlushCheck(
+            () -> {
+              walks.incrementAndGet();
+              return Optional.of(List.of());
+            });
+    for (int i = 0; i < 1 << 24; i++) {
+      check.wroteByte();
+    }
+    assertThat(walks).hasValueBetween(1, 500);
   }
 
   @Test
