@@ -1,6 +1,8 @@
 package stores;
 
+import io.raftlessons.runtime.PrivateFiles;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -31,6 +33,10 @@ final class StoreDatabase implements AutoCloseable {
    */
   StoreDatabase(Path file, String createTable) throws IOException {
     this.file = file;
+    if (Files.notExists(file)) {
+      // SQLite would let every account read the file. Its other files get the mode of this one.
+      PrivateFiles.createFile(file);
+    }
     try {
       connection = connect(file, createTable);
     } catch (SQLException e) {

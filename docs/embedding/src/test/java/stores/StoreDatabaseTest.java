@@ -1,11 +1,17 @@
 package stores;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.PreparedStatement;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class StoreDatabaseTest {
@@ -21,6 +27,18 @@ class StoreDatabaseTest {
     try (StoreDatabase first = open()) {
       assertThatIOException().isThrownBy(this::open).withMessageContaining("locked");
       first.commit();
+    }
+  }
+
+  @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no permission bits")
+  void onlyTheOwnerCanReadANewDatabaseAndItsWriteAheadLog() throws IOException {
+    try (StoreDatabase database = open()) {
+      database.commit();
+      for (String name : List.of("test.db", "test.db-wal")) {
+        assertThat(Files.getPosixFilePermissions(directory.resolve(name)))
+            .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+      }
     }
   }
 
