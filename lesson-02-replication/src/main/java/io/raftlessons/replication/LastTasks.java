@@ -117,8 +117,13 @@ final class LastTasks {
     } else {
       whenEnded(() -> caller.succeed(null));
       failLater(caller);
-      watchLoopsLater(caller, new AtomicBoolean(true));
+      failIfLoopsEnd(caller);
     }
+  }
+
+  /** Fails a future of a shutdown if the raft loop runs no more tasks. */
+  void failIfLoopsEnd(ServerFuture<@Nullable Void> caller) {
+    watchLoopsLater(caller, new AtomicBoolean(true));
   }
 
   /**

@@ -383,8 +383,9 @@ public abstract class AbstractMembershipNode extends AbstractReplicationNode {
    * begun a transfer, the server waits for that one, and makes its own only if that one fails.
    */
   public CompletableFuture<@Nullable Void> shutdownGracefully() {
+    // The server is also shut down if the transfer has failed, because its raft loop may resume.
     CompletableFuture<@Nullable Void> stopped =
-        lastTransfer.begin().thenCompose(next -> shutdown());
+        lastTransfer.begin().handle((none, failure) -> true).thenCompose(next -> shutdown());
     // A stage that its caller has completed never runs, so the caller gets a copy.
     return replica.joinableByMachine(stopped.copy());
   }

@@ -45,15 +45,17 @@ final class LastTransfer {
   /**
    * Begins the transfer, unless it has begun. May be called on any thread.
    *
-   * @return the shared future, which never fails. It completes when the transfer has ended in any
-   *     way, or the server has stopped
+   * @return the shared future. It completes when the transfer has ended in any way, or the server
+   *     has stopped. It fails only if the raft loop runs no more tasks
    */
   CompletableFuture<@Nullable Void> begin() {
     ServerFuture<@Nullable Void> shared = ended.get();
     if (shared != null) {
       return shared;
     }
-    if (ended.compareAndSet(null, new ServerFuture<>(replica))) {
+    ServerFuture<@Nullable Void> created = new ServerFuture<>(replica);
+    if (ended.compareAndSet(null, created)) {
+      replica.failIfLoopsEnd(created);
       replica.call(this::ask, this::refused); // behind the calls that the program has made
     }
     return begin();

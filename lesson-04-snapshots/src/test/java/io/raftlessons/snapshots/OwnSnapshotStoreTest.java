@@ -195,6 +195,22 @@ class OwnSnapshotStoreTest {
   }
 
   @Test
+  void followerWithADamagedSnapshotCatchesUpWithThatOfTheLeader() throws IOException {
+    SnapshotMeta good = writeAndTakeSnapshot(id);
+    damageAfter(good, Damage.CUT);
+    assertThatThrownBy(() -> writeAndTakeSnapshot(id)).hasMessageContaining("is damaged");
+    SnapshotMeta damaged = store.list().get(0);
+    store.damage = (meta, content) -> meta.equals(damaged) ? new byte[0] : content;
+    group.cutOff.add(id);
+    group.run(20_000);
+    writeAndTakeSnapshot(group.leader().id());
+    group.cutOff.clear();
+    assertTakesASnapshotAfter(damaged);
+    assertThat(group.chunks).isPositive();
+    assertHasTheLeadersState();
+  }
+
+  @Test
   void serverStopsIfItsStoreDamagesTheContentOfARestore() {
     damageAfter(SnapshotMeta.getDefaultInstance(), Damage.CUT);
     byte[] backup = "one\ntwo\n".getBytes(UTF_8);

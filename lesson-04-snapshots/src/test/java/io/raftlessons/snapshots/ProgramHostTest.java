@@ -110,6 +110,16 @@ class ProgramHostTest {
   }
 
   @Test
+  void gracefulShutdownFailsIfTheLoopsHaveEnded() {
+    var shutdown = raft.shutdownGracefully();
+    while (!watchdog.isEmpty()) {
+      watchdog.remove().run();
+    }
+    assertThat(shutdown).isDone();
+    assertThatThrownBy(shutdown::join).hasMessageContaining("its raft loop has run no task");
+  }
+
+  @Test
   void shutdownWaitsForASlowWriteWhileTheRaftLoopRuns() {
     var shutdown = raft.shutdown();
     for (int check = 0; check < 5; check++) {
