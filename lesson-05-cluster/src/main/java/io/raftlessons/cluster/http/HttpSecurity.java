@@ -88,6 +88,12 @@ public record HttpSecurity(
   static final class TokenGuard extends Handler.Wrapper {
     private static final String SCHEME = "Bearer ";
 
+    /**
+     * Javalin chooses the handler by the method in this header. A request with the header is never
+     * open, because a preflight could otherwise reach the handler of any method without the token.
+     */
+    private static final String METHOD_OVERRIDE = "X-HTTP-Method-Override";
+
     private final byte[] token;
     private final String source;
     private final Set<String> open;
@@ -100,9 +106,7 @@ public record HttpSecurity(
 
     @Override
     public boolean handle(Request request, Response response, Callback callback) throws Exception {
-      String path = request.getHttpURI().getPath();
-      if ((path != null && isOpen(request.getMethod(), path))
-          || isRight(request.getHeaders().get(HttpHeader.AUTHORIZATION))) {
+      if (isOpen(request) || isRight(request.getHeaders().get(HttpHeader.AUTHORIZATION))) {
         return super.handle(new RequestWithoutToken(request), response, callback);
       }
       response.setStatus(HttpStatus.UNAUTHORIZED_401);
@@ -129,7 +133,12 @@ public record HttpSecurity(
       }
     }
 
-    private boolean isOpen(String method, String path) {
+    private boolean isOpen(Request request) {
+      String path = request.getHttpURI().getPath();
+      if (path == null || request.getHeaders().contains(METHOD_OVERRIDE)) {
+        return false;
+      }
+      String method = request.getMethod();
       String parent = path.substring(0, path.lastIndexOf('/') + 1);
       return open.contains(path)
           || open.contains(method + " " + path)

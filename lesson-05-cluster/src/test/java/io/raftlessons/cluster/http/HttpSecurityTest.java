@@ -142,6 +142,14 @@ class HttpSecurityTest {
   }
 
   @Test
+  void openRequestThatNamesAnotherMethodNeedsTheToken() throws Exception {
+    String header = "x-http-method-override";
+    assertThat(get("/health", header, "POST").statusCode()).isEqualTo(401);
+    assertThat(get("/health", header, "POST", "authorization", "Bearer " + TOKEN).statusCode())
+        .isEqualTo(200);
+  }
+
+  @Test
   void clientOfAnotherClusterAcceptsOnlyHostsOfTheCertificate() throws Exception {
     SSLContext other = ClusterTls.httpClient("other", authority.file());
     assertThat(get(other, "localhost", "/health").statusCode()).isEqualTo(200);

@@ -22,6 +22,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -95,6 +97,23 @@ class ClusterPageTest {
     assertThat(status(request("/invocations/inv_1"))).isEqualTo(401);
     assertThat(status(request("/drills?action=kill&node=2").POST(BodyPublishers.noBody())))
         .isEqualTo(401);
+    assertThat(nodes.drills).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "GET, /invocations",
+    "GET, /invocations/inv_1",
+    "GET, /events",
+    "POST, /drills?action=kill&node=2",
+    "PATCH, /invocations/kill"
+  })
+  void preflightThatNamesAnotherMethodNeedsTheToken(String method, String path) throws Exception {
+    HttpRequest.Builder preflight = request(path).method("OPTIONS", BodyPublishers.noBody());
+    assertThat(status(preflight)).isEqualTo(204);
+    HttpResponse<InputStream> answer = events(preflight.header("X-HTTP-Method-Override", method));
+    answer.body().close();
+    assertThat(answer.statusCode()).isEqualTo(401);
     assertThat(nodes.drills).isEmpty();
   }
 
