@@ -295,14 +295,15 @@ final class Attempt {
     if (!state.receives()) {
       return;
     }
-    if (postponedAt != NEVER && hasTimeLimit()) {
-      // These entries may end the time limit. The handler then needs a moment for its next step.
-      long earliest = loop.now() + SUSPENDS_WITHIN_NANOS - options.inactivity().toNanos();
-      postponedAt = Math.max(postponedAt, earliest);
-    }
+    boolean onlyResults = entries.stream().allMatch(OpenClosures::isResult);
+    boolean hadTimeLimit = postponedAt != NEVER && hasTimeLimit();
     entries.forEach(closures::stored);
     if (!closures.hasCurrent()) {
       postponedAt = NEVER;
+    } else if (hadTimeLimit && !onlyResults && !hasTimeLimit()) {
+      // The time limit has ended before the closure. The handler needs a moment for its next step.
+      long earliest = loop.now() + SUSPENDS_WITHIN_NANOS - options.inactivity().toNanos();
+      postponedAt = Math.max(postponedAt, earliest);
     }
     if (!state.sends()) {
       missed(entries);
@@ -310,9 +311,9 @@ final class Attempt {
     }
     withheld = withheld.concat(ByteString.copyFrom(entries.stream().map(Frame::toBytes).toList()));
     entriesWithWithheld = journalSize;
-    if (suspensionPostponed
-        && !closures.hasCurrent()
-        && entries.stream().allMatch(OpenClosures::isResult)) {
+    if (onlyResults
+        && state == AttemptState.RUNNING
+        && ((suspensionPostponed && !closures.hasCurrent()) || hasPostponedLongEnough())) {
       // With this result, the handler would begin its next closure and keep the slot.
       giveUpSlot();
       return;
@@ -728,8 +729,7 @@ final class Attempt {
             && !ticket.isWaiting()
             && collected.isEmpty()
             && loop.now() - lastMessage >= time.toNanos();
-    boolean expired = state.sends() && postponedAt <= loop.now() - options.inactivity().toNanos();
-    if (expired && !hasTimeLimit()) {
+    if (hasPostponedLongEnough()) {
       giveUpSlot();
     }
     if (suspensionPostponed || !state.sends()) {
@@ -746,6 +746,12 @@ final class Attempt {
       askedAt = postponedAt;
     }
     return loop.now() - askedAt < SUSPENDS_WITHIN_NANOS;
+  }
+
+  /** Returns whether a postponement has reached the inactivity timeout, and has no time limit. */
+  private boolean hasPostponedLongEnough() {
+    boolean expired = state.sends() && postponedAt <= loop.now() - options.inactivity().toNanos();
+    return expired && !hasTimeLimit();
   }
 
   /**

@@ -132,6 +132,22 @@ class AbandonedClosureTest {
     assertThat(stream.requestEnded).isTrue();
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {400, 3_000})
+  void postponementForAnAbandonedClosureEndsBetweenStepsWithTimeLimits(int stepMillis) {
+    ScriptedStream stream = outlastTimer(HOUR);
+    test.call();
+    long deadline = test.millis() + 10_600 + stepMillis;
+    for (int step = 100; !stream.requestEnded && test.millis() < deadline; step += 2) {
+      stream.says(run(step), sleep(step + 1, test.millis() + 5_000));
+      test.pass(ofMillis(stepMillis));
+      assertThat(stream.requestEnded).as("a step must hear its time limit").isFalse();
+      stream.says(proposal(step, "pending"));
+      test.settle();
+    }
+    assertThat(stream.requestEnded).isTrue();
+  }
+
   @Test
   void cancelledHandlerHearsItsCancellationAndThenGivesUpItsSlotDespiteARetriedClosure() {
     announceClosure(25_000);
