@@ -39,7 +39,8 @@ final class SubmittedFiles {
               + "|earlier-work/|node_modules/|__MACOSX/|\\.[^./][^/]*$"
               + "|\\.(git|github|ci|mvn|m2|gradle|cache|venv|history|idea|metadata|settings|vscode[^/]*)/)");
 
-  private static final Pattern OTHER_ARCHIVE = Pattern.compile("(?i)\\.(rar|7z|tar|t?gz|bz2|xz)$");
+  private static final Pattern OTHER_ARCHIVE =
+      Pattern.compile("(?i)\\.(rar|7z|tar|t?gz|t?bz2?|t?xz|t?zst|zipx)$");
 
   private static final int MAX_FILES = 50_000;
   private static final int MAX_JAVA_BYTES = 50 << 20;
@@ -114,10 +115,14 @@ final class SubmittedFiles {
     return path.replaceAll(".*[/\\\\]", "");
   }
 
-  /** Returns a sentence for each archive that is no zip file, except the package of a build. */
+  /**
+   * Returns a sentence for each archive that is no zip file, except the package of a build. A jar
+   * beside Java files is taken for a library.
+   */
   List<String> otherArchives() {
     return paths().stream()
-        .filter(OTHER_ARCHIVE.asPredicate())
+        .filter(
+            OTHER_ARCHIVE.asPredicate().or(path -> javaFiles.isEmpty() && path.endsWith(".jar")))
         .filter(path -> !path.matches("(.*/)?target/[^/]+"))
         .map(path -> nameIn(path) + " cannot be opened. Hand in a zip file")
         .toList();

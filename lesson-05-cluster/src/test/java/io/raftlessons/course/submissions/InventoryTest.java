@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Adds files to a clone in which the student has only created the starters of lesson 5. */
 class InventoryTest {
@@ -111,10 +112,20 @@ class InventoryTest {
     assertThat(tracksInDoubt()).containsExactly("ingress_archive");
   }
 
-  @Test
-  void archiveThatCannotBeOpenedRaisesADoubtInEveryTrack() throws IOException {
-    write("final.7z", "");
+  @ParameterizedTest
+  @ValueSource(strings = {"final.7z", "final.tar.zst", "final.tbz2", "final.txz", "final.zipx"})
+  void archiveThatCannotBeOpenedRaisesADoubtInEveryTrack(String name) throws IOException {
+    write(name, "");
 
     assertThat(tracksInDoubt()).containsExactly("exercises", "own_raft", "ingress_archive");
+  }
+
+  @Test
+  void jarRaisesADoubtOnlyInASubmissionWithoutJavaFiles() throws IOException {
+    write("lib/homework.jar", "");
+
+    assertThat(tracksInDoubt()).isEmpty();
+    assertThat(Inventory.of(List.of(clone.resolve("lib")), lesson, tracks).doubt(Track.EXERCISES))
+        .contains("homework.jar cannot be opened");
   }
 }
