@@ -14,8 +14,6 @@ import java.util.function.Consumer;
 
 /** Collects the lines of a story, and words the shop's answers and exceptions. */
 final class Narrator {
-  private static final int MAX_LINES = 24;
-
   private record Line(long time, String text) {
     @Override
     public String toString() {
@@ -38,17 +36,9 @@ final class Narrator {
     echo.accept(line.toString());
   }
 
-  /** Returns the last lines up to a time. */
+  /** Returns the lines up to a time. */
   List<String> until(long time) {
-    List<String> story =
-        new ArrayList<>(
-            lines.stream().filter(line -> line.time() <= time).map(Line::toString).toList());
-    int hidden = story.size() - MAX_LINES;
-    if (hidden > 1) {
-      story.subList(0, hidden).clear();
-      story.add(0, "            (" + hidden + " earlier events)");
-    }
-    return story;
+    return lines.stream().filter(line -> line.time() <= time).map(Line::toString).toList();
   }
 
   static String ofAnswer(Object answer) {

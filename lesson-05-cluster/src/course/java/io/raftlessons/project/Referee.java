@@ -90,7 +90,7 @@ final class Referee {
         return new Breach(
             time,
             Requirement.NOTHING_LOST,
-            "The last plan shows the shop as it was before the visitor asked.");
+            "The last plan misses a call that was answered, or seen by another call, before the visitor asked.");
       }
     }
     if (call.kind() == Kind.RESERVE && wrong.hasSucceeded()) {
@@ -104,8 +104,12 @@ final class Referee {
       return new Breach(
           time, Requirement.EXPIRY, "The last answer misses a reservation whose time is not over.");
     }
-    return new Breach(
-        time, Requirement.ONE_SHOP, "No single shop could give the last answer after the others.");
+    String finding = "No single shop could give the last answer after the others.";
+    if (wrong.answer() instanceof Boolean given
+        && isPossibleWith(wrong, wrong.answered(time, !given))) {
+      finding += " A single shop would answer " + call + " with " + !given + ".";
+    }
+    return new Breach(time, Requirement.ONE_SHOP, finding);
   }
 
   private Optional<Call> callThatCountsTwice(long time) {

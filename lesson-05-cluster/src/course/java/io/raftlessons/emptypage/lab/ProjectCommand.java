@@ -23,6 +23,9 @@ import java.util.function.Supplier;
 public final class ProjectCommand implements LessonCommand {
   private static final String PAGE = "lesson-05-cluster/project.md";
 
+  /** The most lines of a story that a run of all checks prints. */
+  private static final int MAX_LINES = 40;
+
   @Override
   public String name() {
     return "project";
@@ -61,7 +64,7 @@ public final class ProjectCommand implements LessonCommand {
       Optional<ShopFailure> failure = withHiddenPrints(() -> checker.check(current));
       if (failure.isPresent()) {
         out.println("\nCheck " + number + " fails:\n");
-        failure.get().story().forEach(out::println);
+        printAbridged(failure.get().story(), number, out);
         printFinding(failure.get(), out);
         out.println(
             "To repeat this check, with all that your code prints: ./lab project " + number);
@@ -85,11 +88,28 @@ public final class ProjectCommand implements LessonCommand {
       out.println("\nCheck " + number + " passes. ./lab project runs all checks.");
       return true;
     }
+    List<String> story = failure.get().story();
     if (replay.isEmpty()) {
-      failure.get().story().forEach(out::println);
+      story.forEach(out::println);
+    } else if (!story.isEmpty()) {
+      // A replay goes on after a wrong answer, and a debugger even gets the unshortened story.
+      out.println("\nThe last event that counts is at " + story.get(story.size() - 1).strip());
     }
     printFinding(failure.get(), out);
     return false;
+  }
+
+  /** Keeps the first line, which introduces the story, and the end. */
+  private static void printAbridged(List<String> story, int number, PrintStream out) {
+    if (story.size() <= MAX_LINES) {
+      story.forEach(out::println);
+      return;
+    }
+    int from = story.size() - (MAX_LINES - 2);
+    out.println(story.get(0));
+    out.println(
+        "            (" + (from - 1) + " more events. To see them: ./lab project " + number + ")");
+    story.subList(from, story.size()).forEach(out::println);
   }
 
   private static void printFinding(ShopFailure failure, PrintStream out) {

@@ -21,6 +21,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -74,7 +76,8 @@ class ProjectCommandTest {
     Report report = check(variant.edit(source("PlainShop")));
     assertThat(report.text())
         .contains("This breaks requirement " + broken.inWords())
-        .doesNotContain("Likely cause", "earlier events");
+        .doesNotContain("Likely cause");
+    assertThat(report.events()).hasSizeLessThanOrEqualTo(25);
     assertThat(report.passed()).isFalse();
   }
 
@@ -91,6 +94,37 @@ class ProjectCommandTest {
         .anyMatch(line -> line.contains("delayed attempt"));
     assertThat(repeated.text()).contains("had been carried out twice");
     assertThat(repeated.passed()).isFalse();
+  }
+
+  @Test
+  void impossibleAnswerIsNamedWithThatOfASingleShop() throws Exception {
+    String source =
+        source("PlainShop").replace("allMatch(this::isFree)", "allMatch(sold::containsKey)");
+
+    assertThat(check(source, "1").text())
+        .containsPattern("The last event that counts is at [\\d.]+ s  s\\d answers reserve")
+        .containsPattern("A single shop would answer reserve\\(.*\\) with true");
+  }
+
+  @Tag("release")
+  @Test
+  void longStoryNamesTheCommandThatShowsAllItsEvents() throws Exception {
+    String source =
+        source("PlainShop")
+            .replace("private boolean isFree", "private int calls; private boolean isFree")
+            .replace(
+                "String customer = words[1];",
+                "String customer = words[1]; if (++calls > 35) { throw new IllegalStateException(); }");
+
+    Report first = check(source);
+    Matcher gap =
+        Pattern.compile("\\((\\d+) more events. To see them: ./lab project (\\d+)\\)")
+            .matcher(first.text());
+
+    assertThat(gap.find()).as(first.text()).isTrue();
+    assertThat(check(source, gap.group(2)).events())
+        .containsSubsequence(first.events())
+        .hasSize(first.events().size() + Integer.parseInt(gap.group(1)));
   }
 
   @Test
