@@ -386,6 +386,21 @@ class StorageBrowserTest {
   }
 
   @Test
+  void uploadRestoresTheCodeAndNamesAnEarlierVersionThatIsTooLarge() throws IOException {
+    write(SPRING + EMPTY_PAGE, "// other");
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (ZipOutputStream zip = new ZipOutputStream(bytes)) {
+      zip.putNextEntry(new ZipEntry("MyRaft.java"));
+      zip.write("// mine".getBytes(UTF_8));
+      zip.putNextEntry(new ZipEntry("kept/lesson-02-replication/MyRaft-1.txt"));
+      zip.write(" ".repeat(1_000_000).getBytes(UTF_8));
+    }
+    page.click("#open-files");
+    upload(bytes.toByteArray(), "MyRaft-1.txt has more than 200 kB");
+    assertThat(text()).isEqualTo("// mine");
+  }
+
+  @Test
   void codeThatOursReplacedOutlastsAReloadManyUsesAndManyResets() {
     write(SPRING + EMPTY_PAGE, "// mine");
     takeOurCodeAfter("step-4.1");

@@ -46,7 +46,7 @@ class Backup {
   /**
    * Replaces the files that a zip file contains, and adds their kept versions and the progress of their lessons.
    * Returns a sentence about the result.
-   * Throws before it changes anything if the zip file is damaged.
+   * Throws before it changes anything if a present file or the progress is damaged.
    * @param {Uint8Array} bytes
    */
   async upload(bytes) {
@@ -66,8 +66,16 @@ class Backup {
     const found = candidates.filter(file => file === best(file.name));
     if (!found.length) return 'The zip file contains no file of this course, so your code is unchanged.';
     const kept = [];
+    // An unreadable earlier version must not keep the student from the present code.
+    let leftOut = '';
     for (const file of this.courseFiles) {
-      for (const entry of entries.filter(({path}) => path.replace(/\d+\.txt$/, '').endsWith(keptPrefix(file)))) kept.push({...file, text: await read(entry)});
+      for (const entry of entries.filter(({path}) => path.replace(/\d+\.txt$/, '').endsWith(keptPrefix(file)))) {
+        try {
+          kept.push({...file, text: await read(entry)});
+        } catch (error) {
+          leftOut = ` Not all earlier versions are restored, so keep the zip file: ${error.message}`;
+        }
+      }
     }
 
     const changed = found.filter(({name, text}) => text !== store.get(`file:${name}`));
@@ -86,7 +94,7 @@ class Backup {
       notKept.length > 0 && 'your earlier versions',
     ].filter(Boolean);
     if (refused.length) return `The storage of this browser is full or turned off, so it has not saved ${refused.join(' and ')}. Keep the zip file.`;
-    return `Restored from the zip file: ${namesOf(found)}. ${withProgress.length ? 'Your progress is restored too.' : 'The zip file contains no progress.'}`;
+    return `Restored from the zip file: ${namesOf(found)}. ${withProgress.length ? 'Your progress is restored too.' : 'The zip file contains no progress.'}${leftOut}`;
   }
 
   /** Stores an uploaded file of another lesson, and returns a sentence about the result. @param {CourseFile} file */
