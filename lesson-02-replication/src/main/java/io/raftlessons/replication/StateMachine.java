@@ -134,7 +134,7 @@ public interface StateMachine {
      * DeflaterOutputStream} or {@code ObjectOutputStream} that it has not flushed or closed. Close
      * the outermost one, because the server cannot detect every cut: it misses a buffer that has
      * never been full if other bytes precede it, a gzip stream that is only flushed, and buffers of
-     * other classes.
+     * other classes. It inspects only a sample of the writes of a large snapshot.
      */
     void writeTo(OutputStream out) throws IOException;
   }
