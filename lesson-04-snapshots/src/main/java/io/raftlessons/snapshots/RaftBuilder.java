@@ -288,8 +288,8 @@ public final class RaftBuilder {
               + idsOf(stored)
               + ". After the loss of its disk, "
               + id
-              + " would found a second group. Keep the data, and remove the call of bootstrap from"
-              + " the start-up code");
+              + " would found a second group. Keep the data, and remove bootstrap from the start-up"
+              + " code");
     }
   }
 
@@ -429,7 +429,7 @@ public final class RaftBuilder {
       throw new IOException(
           id
               + " has run since its last recovery, and a repeat can lose acknowledged writes."
-              + " Nothing was changed. Remove the call of recover from the start-up code. If you do"
+              + " Nothing was changed. Remove recover from the start-up code. If you do"
               + " need another recovery with the members "
               + idsOf(survivors)
               + ", call repeatRecovery("

@@ -52,7 +52,7 @@ class BootstrapListTest {
       group.stop("b");
       assertThatIOException()
           .isThrownBy(() -> group.create("a"))
-          .withMessageContainingAll("members [a, b]", "remove the call of bootstrap");
+          .withMessageContainingAll("members [a, b]", "remove bootstrap");
 
       Raft withoutBootstrap = group.start("a");
       group.start("b");
