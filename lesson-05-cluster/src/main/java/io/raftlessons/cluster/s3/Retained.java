@@ -159,7 +159,7 @@ record Retained(
     return new Retained(version + 1, owner, snapshots, notes, index);
   }
 
-  /** Returns whether this {@link Entry#key} names a failed upload that can never be listed. */
+  /** Returns whether this {@link Entry#key} names a snapshot that can never be added. */
   boolean hasAbandoned(String key) {
     return Entry.indexOf(key) > newestIndex() && Entry.indexOf(key) <= abandonedIndex;
   }

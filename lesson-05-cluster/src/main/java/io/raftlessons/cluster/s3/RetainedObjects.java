@@ -147,7 +147,9 @@ final class RetainedObjects {
         retry.failed(e);
       }
     }
-    throw retry.given();
+    // The last write was not read back, so its outcome is unknown.
+    IOException failure = retry.given();
+    throw new ObjectStoreException.Unavailable(Reasons.of(failure), failure.getCause());
   }
 
   /**

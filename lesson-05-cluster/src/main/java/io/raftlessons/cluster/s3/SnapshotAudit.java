@@ -69,7 +69,17 @@ final class SnapshotAudit {
       objects.putIfAbsent(key(entry, RECEIPT), RequestBody.fromBytes(text));
     } catch (ObjectStoreException.PreconditionFailed e) {
       LOG.debug("an earlier attempt has stored the receipt", e);
+    } catch (ObjectStoreException.Unavailable e) {
+      // A failed upload with a receipt would stay, so such uploads could fill the store.
+      if (!hasReceipt(entry.key(), objects.list(key(entry, RECEIPT)))) {
+        throw e;
+      }
     }
+  }
+
+  /** Returns whether the keys include the receipt of the snapshot with this key. */
+  boolean hasReceipt(String snapshot, List<String> keys) {
+    return keys.contains(prefix + snapshot + "/" + RECEIPT);
   }
 
   /** Returns the first intact one of the newest listed snapshots. */

@@ -18,6 +18,9 @@ final class OddObjectStore implements ObjectStore {
   /** Selects the requests that fail with status 403. */
   Predicate<String> refuses = request -> false;
 
+  /** Selects the requests that fail with status 503, and have no effect. */
+  Predicate<String> drops = request -> false;
+
   /** Selects the reads that find no object, and the listings that lack their last key. */
   Predicate<String> misses = request -> false;
 
@@ -39,6 +42,9 @@ final class OddObjectStore implements ObjectStore {
   private void arrive(String request) throws ObjectStoreException {
     if (refuses.test(request)) {
       throw new ObjectStoreException("403 for " + request, null);
+    }
+    if (drops.test(request)) {
+      throw new ObjectStoreException.Unavailable("503 for " + request, null);
     }
   }
 

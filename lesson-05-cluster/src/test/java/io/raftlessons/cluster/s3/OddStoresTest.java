@@ -15,6 +15,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -143,6 +144,48 @@ class OddStoresTest {
     objects.refuses = sent -> false;
     upload(70);
     assertRestoreFinds(70);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {".*(retained_|latest).*", ".*retained_.*"})
+  void failedUploadsDeleteNoSnapshotThatALostListHasNamed(String lost) throws IOException {
+    upload(10);
+    objects.refuses = request -> request.startsWith("REPLACE"); // latest.json stays outdated
+    upload(20, 30);
+    for (String key : objects.inner.list(PREFIX)) {
+      if (key.matches(lost)) {
+        objects.inner.delete(key);
+      }
+    }
+    objects.refuses = request -> request.startsWith("HEAD");
+    failToUpload(40, 50, 60, 70);
+    assertThat(states()).containsExactly(20, 30, 60, 70);
+
+    objects.refuses = request -> false;
+    upload(80);
+    assertRestoreFinds(80);
+  }
+
+  @Test
+  void receiptThatIsStoredDespiteAnErrorDoesNotFailTheUpload() throws IOException {
+    objects.tears = request -> request.matches("PUT .*receipt.json");
+    upload(10, 20, 30, 40);
+    assertThat(states()).containsExactly(30, 40);
+    assertRestoreFinds(40);
+  }
+
+  @Test
+  void takeoverWhoseLastAttemptLandsSaysThatItMayHaveTakenEffect() throws IOException {
+    upload(10);
+    AtomicInteger writes = new AtomicInteger();
+    objects.drops =
+        request ->
+            request.matches("PUT .*retained_.*")
+                && writes.incrementAndGet() < S3SnapshotOptions.ATTEMPTS;
+    assertThatIOException()
+        .isThrownBy(() -> store.claim(OTHER, "3-10-5"))
+        .withMessageContaining("The takeover may have taken effect");
+    assertThat(store(OTHER).ids()).containsExactly("3-10-5");
   }
 
   @Test
