@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -42,17 +43,22 @@ record Inventory(List<String> paths, Set<String> begun, Map<Track, List<String>>
       files.put(track, TrackFiles.of(track, submitted.javaFiles(), lesson));
     }
     List<String> strays = strays(submitted, List.copyOf(files.values()), lesson);
+    Set<String> knownTexts =
+        files.values().stream()
+            .flatMap(track -> Stream.concat(track.taken().stream(), track.starters().stream()))
+            .map(SourceFile::text)
+            .collect(Collectors.toSet());
     Set<String> begun = new TreeSet<>();
     files.forEach(
         (track, ofTrack) -> {
           List<String> reasons = new ArrayList<>(submitted.problems());
           reasons.addAll(submitted.otherArchives());
           reasons.addAll(ofTrack.doubts());
-          ofTrack
-              .expected()
-              .forEach(
-                  name ->
-                      misnamed(name, ofTrack, submitted, strays, lesson).ifPresent(reasons::add));
+          for (String name : ofTrack.expected()) {
+            misnamed(name, ofTrack, submitted, strays, lesson)
+                .or(() -> otherVersion(name, ofTrack, submitted, knownTexts, lesson))
+                .ifPresent(reasons::add);
+          }
           doubts.put(track, reasons.stream().distinct().toList());
           if (!ofTrack.changed().isEmpty()) {
             begun.add(track.name());
@@ -94,19 +100,62 @@ record Inventory(List<String> paths, Set<String> begun, Map<Track, List<String>>
       return Optional.empty();
     }
     boolean isMissing = !track.has(expected);
-    String stem = letters(expected.replace(".java", ""));
     Stream<String> similar =
-        submitted.paths().stream()
-            .filter(
-                path ->
-                    letters(SubmittedFiles.nameIn(path)).contains(stem)
-                        && mayBeSolution(path, lesson))
+        similarPaths(expected, submitted, lesson)
             .filter(path -> isMissing || !SourceFile.nameOf(path).equals(Optional.of(expected)));
     return Stream.concat(similar, isMissing ? strays.stream() : Stream.empty())
         .findFirst()
         .map(
             path ->
                 "%s may be meant as %s, but has another name or package".formatted(path, expected));
+  }
+
+  /**
+   * Returns a sentence if a Java file with a similar name or a wrong package is not graded. Beside
+   * a changed file, the package of another lesson is not wrong, but shows that lesson's work.
+   *
+   * @param knownTexts the texts of the starters, and of the files that any track grades
+   */
+  private static Optional<String> otherVersion(
+      String expected,
+      TrackFiles track,
+      SubmittedFiles submitted,
+      Set<String> knownTexts,
+      Lesson lesson) {
+    if (!track.doubts().isEmpty()) {
+      return Optional.empty(); // The doubts of the track may name the same versions.
+    }
+    boolean isChanged = track.changed().contains(expected);
+    Set<String> harmless =
+        submitted.javaFiles().stream()
+            .filter(
+                file ->
+                    knownTexts.contains(file.text())
+                        || OwnClass.isUngraded(file)
+                        || (isChanged && hasPackageOfOtherLesson(file, lesson)))
+            .map(file -> file.path().replace('\\', '/'))
+            .collect(Collectors.toSet());
+    return similarPaths(expected, submitted, lesson)
+        .filter(path -> path.endsWith(".java") && !harmless.contains(path))
+        .findFirst()
+        .map(
+            path ->
+                "%s may be a version of %s, but has another name or package"
+                    .formatted(path, expected));
+  }
+
+  private static boolean hasPackageOfOtherLesson(SourceFile file, Lesson lesson) {
+    return OwnRaftFiles.isOfAnyLesson(file)
+        && !new OwnRaftFiles(lesson.number()).isOfThisLesson(file);
+  }
+
+  /** Returns the paths of the files whose names contain that of an expected class. */
+  private static Stream<String> similarPaths(
+      String expected, SubmittedFiles submitted, Lesson lesson) {
+    String stem = letters(expected.replace(".java", ""));
+    return submitted.paths().stream()
+        .filter(path -> letters(SubmittedFiles.nameIn(path)).contains(stem))
+        .filter(path -> mayBeSolution(path, lesson));
   }
 
   private static String letters(String name) {

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
  * Identifies the students of submissions. A roster is a table with the column {@code submission},
@@ -24,6 +25,10 @@ public final class Roster {
           "Email address", List.of("Email", "Mail", "E-Mail-Adresse"),
           "Username", List.of("Anmeldename"),
           "ID number", List.of("ID-Nummer"));
+
+  /** Matches the usual ways to write that a value is missing, such as "-" and "n/a". */
+  private static final Pattern PLACEHOLDER =
+      Pattern.compile("(?i)[\\p{Punct}\\p{Pd}]+|#?n/a|n\\.a\\.|none|unknown");
 
   /** The file of the table; empty if the instructor has given no roster. */
   private final Optional<Path> file;
@@ -65,6 +70,7 @@ public final class Roster {
         row.cell(synonym).ifPresent(cell -> student.putIfAbsent(column, cell));
       }
     }
+    student.values().removeIf(PLACEHOLDER.asMatchPredicate());
     // Canvas's ID is a whole number, which a spreadsheet may have saved as 1234.0.
     student.computeIfPresent("ID", (column, id) -> id.replaceFirst("^(\\d+)[.,]00?$", "$1"));
     return student;
@@ -137,12 +143,15 @@ public final class Roster {
           String first = submissionsById.putIfAbsent(id, submission.name());
           if (first != null && !first.equals(submission.name())) {
             throw new UsageException(
-                "the student with %s has two submissions: '%s' and '%s'. %s one of them out of the folder"
+                "the student with %s has two submissions: '%s' and '%s'. %s one of them out of the folder%s"
                     .formatted(
                         id,
                         first,
                         submission.name(),
-                        file.map(table -> "Correct " + table + ", or move").orElse("Move")));
+                        file.map(table -> "Correct " + table + ", or move").orElse("Move"),
+                        file.isPresent()
+                            ? ". Leave a cell empty if a student has no such id"
+                            : ""));
           }
         }
       }

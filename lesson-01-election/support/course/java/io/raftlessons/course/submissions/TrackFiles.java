@@ -18,14 +18,19 @@ import java.util.Map;
  *
  * @param expected the names of the files that a complete solution has, without helpers
  * @param taken the files that are graded, with their helpers
+ * @param starters the expected files that the student has not changed, whether taken or not
  * @param changed the names of the student's own tests, and of the expected files that are more than
  *     their starters
  * @param doubts a sentence for each file with two versions, and for each skipped step
  */
 record TrackFiles(
-    List<String> expected, List<SourceFile> taken, List<String> changed, List<String> doubts) {
-  private interface StarterTest {
-    boolean isStarter(SourceFile file) throws IOException;
+    List<String> expected,
+    List<SourceFile> taken,
+    List<SourceFile> starters,
+    List<String> changed,
+    List<String> doubts) {
+  private TrackFiles(List<String> expected) {
+    this(expected, new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
   }
 
   /** Chooses the files by the rules with which {@link Submission} stages them. */
@@ -36,15 +41,13 @@ record TrackFiles(
   }
 
   private static TrackFiles ofExercises(List<SourceFile> all, Lesson lesson) throws IOException {
-    TrackFiles files =
-        new TrackFiles(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+    TrackFiles files = new TrackFiles(new ArrayList<>());
     FileChoice choice = new FileChoice();
-    List<SourceFile> starters = new ArrayList<>();
     for (StudentPart part : StudentPart.of(lesson)) {
       String name = part.name() + ".java";
       files.expected.add(name);
-      starters.addAll(ExerciseFiles.starters(part, all));
-      if (!starters.containsAll(ExerciseFiles.versionsOf(part, all))) {
+      files.starters.addAll(ExerciseFiles.starters(part, all));
+      if (!files.starters.containsAll(ExerciseFiles.versionsOf(part, all))) {
         files.changed.add(name);
       }
     }
@@ -60,17 +63,18 @@ record TrackFiles(
     } catch (RefusedFilesException twoVersions) {
       files.doubts.add(String.valueOf(twoVersions.getMessage()));
     }
-    files.addChoices(choice, starters::contains);
+    files.addChoices(choice);
     return files;
   }
 
   private static TrackFiles ofSeparate(
       SeparateExercise exercise, List<SourceFile> all, Lesson lesson) throws IOException {
-    TrackFiles files =
-        new TrackFiles(
-            exercise.files(lesson), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
-    StarterTest starters =
-        file -> files.expected.contains(file.name()) && exercise.isStarter(file, lesson);
+    TrackFiles files = new TrackFiles(exercise.files(lesson));
+    for (SourceFile file : all) {
+      if (files.expected.contains(file.name()) && exercise.isStarter(file, lesson)) {
+        files.starters.add(file);
+      }
+    }
     for (SeparateExercise.Part part : exercise.parts()) {
       FileChoice choice = new FileChoice();
       try {
@@ -81,11 +85,11 @@ record TrackFiles(
         files.doubts.add(String.valueOf(twoVersions.getMessage()));
         files.changed.add(part.file());
       }
-      files.addChoices(choice, starters);
+      files.addChoices(choice);
     }
     for (SourceFile file : files.taken) {
       Submission.skipNote(file.text(), lesson).ifPresent(files.doubts::add);
-      if (files.expected.contains(file.name()) && !starters.isStarter(file)) {
+      if (files.expected.contains(file.name()) && !exercise.isStarter(file, lesson)) {
         files.changed.add(file.name());
       }
     }
@@ -93,12 +97,9 @@ record TrackFiles(
   }
 
   /** An untouched starter is no second version, because a downloaded file may lie beside it. */
-  private void addChoices(FileChoice choice, StarterTest starters) throws IOException {
-    for (SourceFile file : choice.passedOver()) {
-      if (!starters.isStarter(file)) {
-        doubts.addAll(choice.notes());
-        return;
-      }
+  private void addChoices(FileChoice choice) {
+    if (!starters.containsAll(choice.passedOver())) {
+      doubts.addAll(choice.notes());
     }
   }
 

@@ -103,6 +103,42 @@ class InventoryTest {
     assertThat(tracksInDoubt()).containsExactly(track);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "MyRaft.java, homework, own_raft",
+    "MyRaft.java, io.raftlessons.emptypage.lesson4, own_raft",
+    "MyIngress.java, io.raftlessons.cluster, ingress_archive",
+    "MySequencer.java, io.raftlessons.emptypage.lesson5, exercises"
+  })
+  void wrongPackageBesideAStarterRaisesADoubt(String name, String declared, String track)
+      throws IOException {
+    write(name, "package %s; class %s { int work; }".formatted(declared, name.split("[.]")[0]));
+
+    assertThat(tracksInDoubt()).containsExactly(track);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"MyRaft_v2.java", "MyRaft - Copy.java", "myraft.java"})
+  void similarNameBesideAChangedFileIsASecondVersion(String name) throws IOException {
+    write(OWN + "MyRaft.java", PACKAGE + "class MyRaft { int first; }");
+    write(name, PACKAGE + "class MyRaft { int second; }");
+
+    assertThat(tracksInDoubt()).containsExactly("own_raft");
+  }
+
+  @Test
+  void helperCopyStarterOrEarlierLessonBesideAChangedFileIsNoSecondVersion() throws IOException {
+    String work = PACKAGE + "class MyRaft { MyRaftLog log; }";
+    write("starter/MyRaft.java", Files.readString(clone.resolve(OWN + "MyRaft.java")));
+    write(OWN + "MyRaft.java", work);
+    write(OWN + "MyRaftLog.java", PACKAGE + "class MyRaftLog {}");
+    write("MyRaft_copy.java", work);
+    write("MyRaft.pdf", "");
+    write("lesson4/MyRaft.java", "package io.raftlessons.emptypage.lesson4; class MyRaft {}");
+
+    assertThat(tracksInDoubt()).isEmpty();
+  }
+
   @Test
   void skippedStepRaisesADoubtOnlyInItsTrack() throws IOException {
     write(

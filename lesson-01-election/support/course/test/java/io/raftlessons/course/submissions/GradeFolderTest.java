@@ -237,8 +237,25 @@ class GradeFolderTest {
             "submission,Email\nfirst,ann@example.org\nsecond,Ann@example.org");
     assertThatThrownBy(() -> grade("grades.csv", Roster.read(roster)))
         .isInstanceOf(UsageException.class)
-        .hasMessageContainingAll("two submissions", "'first' and 'second'", "roster.csv");
+        .hasMessageContainingAll("two submissions", "'first' and 'second'", "roster.csv")
+        .hasMessageContaining("Leave a cell empty");
     assertThat(directory.resolve("grades")).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"N/A", "-"})
+  void placeholderInARosterIdentifiesNobody(String placeholder) throws Exception {
+    submission("first/notes.txt", "");
+    submission("second/notes.txt", "");
+    Path roster =
+        Files.writeString(
+            directory.resolve("roster.csv"),
+            "submission,Username,ID number\nfirst,ann,%1$s\nsecond,bob,%1$s"
+                .formatted(placeholder));
+    grade("grades.csv", Roster.read(roster));
+    assertThat(directory.resolve("grades/moodle.csv"))
+        .content()
+        .contains("\"ann\",\"\",", "\"bob\",\"\",");
   }
 
   @ParameterizedTest
