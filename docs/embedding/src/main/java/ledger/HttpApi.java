@@ -51,6 +51,9 @@ final class HttpApi implements HttpHandler {
   private static final Answer TOO_LARGE =
       new Answer(413, "The request exceeds " + Request.MAX_BYTES + " bytes. Shorten the memo.");
 
+  private static final Answer FOREIGN_HOST =
+      new Answer(403, "The host name is unknown. Call this server as localhost.");
+
   private record Answer(int status, Object text) {}
 
   private final Raft raft;
@@ -64,12 +67,24 @@ final class HttpApi implements HttpHandler {
   @Override
   public void handle(HttpExchange http) throws IOException {
     try (http) {
-      Answer answer = answer(http);
+      Answer answer = hasOwnHost(http) ? answer(http) : FOREIGN_HOST;
       byte[] text = (answer.text() + "\n").getBytes(UTF_8);
       http.getResponseHeaders().set("Content-Type", "text/plain; charset=utf-8");
       http.sendResponseHeaders(answer.status(), text.length);
       http.getResponseBody().write(text);
     }
+  }
+
+  /**
+   * Returns whether a request names this machine, or a member as a redirect does. Any other name
+   * may belong to a web page that resolves it to 127.0.0.1 to read the answers (DNS rebinding).
+   */
+  private boolean hasOwnHost(HttpExchange http) {
+    String header = http.getRequestHeaders().getFirst("Host"); // A browser always sends it.
+    String host = Objects.requireNonNullElse(header, "localhost").replaceFirst(":\\d+$", "");
+    return host.matches("(?i)localhost|[0-9.]+|\\[::1]")
+        || raft.getConfiguration().latest().getServersList().stream()
+            .anyMatch(member -> Address.parse(member.getAddress()).host().equalsIgnoreCase(host));
   }
 
   private Answer answer(HttpExchange http) throws IOException {

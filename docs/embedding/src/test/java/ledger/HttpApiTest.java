@@ -10,6 +10,7 @@ import io.raftlessons.snapshots.Raft;
 import io.raftlessons.snapshots.RaftBuilder;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -68,6 +69,13 @@ class HttpApiTest {
   }
 
   @Test
+  void foreignHostIsRefused() throws IOException {
+    assertThat(getBalanceAs("localhost")).startsWith("HTTP/1.1 200");
+    assertThat(getBalanceAs("page.test")).startsWith("HTTP/1.1 403").contains("as localhost");
+    assertThat(getBalanceAs("localhost.page.test")).startsWith("HTTP/1.1 403");
+  }
+
+  @Test
   @Tag("slow")
   void wrongJoinFailsWithAdviceAndDoesNotBlockTheCorrectedOne() throws Exception {
     start(2, false);
@@ -103,6 +111,16 @@ class HttpApiTest {
 
   private String address(int number) {
     return LedgerServer.HOST + ":" + (firstPort + number - 1);
+  }
+
+  /** Returns the whole response. Uses a socket, because the JDK's client sets the host itself. */
+  private String getBalanceAs(String host) throws IOException {
+    int port = firstPort + HttpApi.PORT_OFFSET;
+    try (Socket socket = new Socket(LedgerServer.HOST, port)) {
+      String request = "GET /accounts/a HTTP/1.0\r\nHost: " + host + ":" + port + "\r\n\r\n";
+      socket.getOutputStream().write(request.getBytes(UTF_8));
+      return new String(socket.getInputStream().readAllBytes(), UTF_8);
+    }
   }
 
   private String put(String path, String body) throws Exception {

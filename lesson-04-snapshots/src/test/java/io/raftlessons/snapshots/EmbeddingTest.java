@@ -1,5 +1,6 @@
 package io.raftlessons.snapshots;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -10,6 +11,7 @@ import io.raftlessons.replication.StateMachine;
 import io.raftlessons.runtime.FreePorts;
 import java.io.File;
 import java.io.IOException;
+import java.net.Socket;
 import java.net.URI;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -163,6 +165,33 @@ class EmbeddingTest {
           .isEqualTo(413);
     }
     assertThat(call(otherPort, "GET", "/notes/a", "")).isEqualTo("short\n");
+  }
+
+  @Test
+  @Timeout(300)
+  void notesRefuseAForeignHostButNotThatOfARedirect() throws IOException {
+    compile("../docs/embedding/src/main/java/Notes.java");
+    int port = freePort();
+    Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.1 localhost member.test");
+    start(
+        "s1", "-Djdk.net.hosts.file=" + hosts, "Notes", "s1", "" + port, "s1=member.test:" + port);
+    call(port, "PUT", "/notes/a", "secret");
+
+    for (String host : List.of("localhost", "127.0.0.1", "member.test")) {
+      assertThat(getNoteAs(host, port + 1000)).startsWith("HTTP/1.1 200").contains("secret");
+    }
+    for (String host : List.of("page.test", "localhost.page.test", "127.0.0.1.page.test")) {
+      assertThat(getNoteAs(host, port + 1000)).startsWith("HTTP/1.1 403").doesNotContain("secret");
+    }
+  }
+
+  /** Returns the whole response. Uses a socket, because the JDK's client sets the host itself. */
+  private static String getNoteAs(String host, int port) throws IOException {
+    try (Socket socket = new Socket("127.0.0.1", port)) {
+      String request = "GET /notes/a HTTP/1.0\r\nHost: " + host + ":" + port + "\r\n\r\n";
+      socket.getOutputStream().write(request.getBytes(UTF_8));
+      return new String(socket.getInputStream().readAllBytes(), UTF_8);
+    }
   }
 
   /** Runs the listing of "Create a server", with free ports in place of its own. */
