@@ -68,13 +68,13 @@ class AnyAddressClientTest {
 
   @Test
   void requestGoesToTheAddressThatAcceptsConnections() throws IOException {
-    serve(HttpServer.create(SECOND, 0));
+    serve(LocalHttp.server());
     assertThat(get("http://raft-1.test").join()).isEqualTo("/a%20b?c=%26");
   }
 
   @Test
   void nodeThatIsDownRefusesTheConnection() throws IOException {
-    serve(HttpServer.create(SECOND, 0));
+    serve(LocalHttp.server());
     node.stop(0);
     assertThat(failure(get("http://raft-1.test"))).isEqualTo(Kind.NO_CONNECTION);
   }

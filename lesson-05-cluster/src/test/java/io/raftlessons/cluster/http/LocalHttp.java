@@ -2,6 +2,7 @@ package io.raftlessons.cluster.http;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.raftlessons.runtime.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -43,9 +44,13 @@ public final class LocalHttp {
         .body();
   }
 
-  /** Returns a server on a free port. The caller starts and stops the server. */
+  /**
+   * Returns a server that the caller starts and stops. No other JVM gets the server's port, so a
+   * client of the stopped server never reaches the server of another test.
+   */
   public static HttpServer server() throws IOException {
-    return HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    InetAddress loopback = InetAddress.getLoopbackAddress();
+    return HttpServer.create(new InetSocketAddress(loopback, FreePorts.next()), 0);
   }
 
   /** Sends a whole answer, and closes the exchange. */

@@ -10,6 +10,7 @@ import io.raftlessons.cluster.config.ConfigLoader;
 import io.raftlessons.cluster.config.NodePorts;
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.http.AdminHttp;
+import io.raftlessons.cluster.http.LocalHttp;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.ConnectException;
@@ -44,7 +45,7 @@ class ReservedPortsTest {
 
   @BeforeEach
   void start() throws IOException {
-    server = HttpServer.create(new InetSocketAddress(LOOPBACK, 0), 0);
+    server = LocalHttp.server();
     server.createContext(
         "/",
         request -> {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import com.google.protobuf.ByteString;
 import io.raftlessons.cluster.services.ServiceCallException;
 import io.raftlessons.cluster.services.wire.Deployment;
+import io.raftlessons.runtime.FreePorts;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -49,7 +50,7 @@ class JettyServiceClientTest {
 
   @BeforeEach
   void listen() throws IOException {
-    server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+    server = new ServerSocket(FreePorts.next(), 1, InetAddress.getLoopbackAddress());
     server.setSoTimeout(PATIENCE_MILLIS);
   }
 
