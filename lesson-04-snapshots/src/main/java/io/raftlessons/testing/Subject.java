@@ -19,12 +19,12 @@ record Subject<M extends StateMachine>(
     @Nullable ThrowingFunction<? super M, ?> state,
     @Nullable Subject<?> next) {
   /** Opens an empty machine of the next version. */
-  Replica<?> openNext() {
+  MachineReplica<?> openNext() {
     return Objects.requireNonNull(next).open();
   }
 
   /** Opens an empty machine. */
-  Replica<M> open() {
-    return new Replica<>(this, null);
+  MachineReplica<M> open() {
+    return new MachineReplica<>(this, null);
   }
 }

@@ -37,7 +37,7 @@ final class Trial {
 
     private Outcome(Subject<?> subject, List<Command> commands) {
       index = commands.isEmpty() ? 0 : commands.get(commands.size() - 1).index();
-      try (Replica<?> replica = subject.open()) {
+      try (MachineReplica<?> replica = subject.open()) {
         replica.apply(commands);
         results = replica.results();
         state = replica.state();
@@ -61,7 +61,7 @@ final class Trial {
   }
 
   /** Requires that the replica has returned the results of the plain run, and has its state. */
-  void expect(Replica<?> replica, Outcome expected) {
+  void expect(MachineReplica<?> replica, Outcome expected) {
     replica
         .results()
         .forEach(
@@ -88,14 +88,14 @@ final class Trial {
   /**
    * Restores a snapshot of the cut, applies the tail, and compares the replica after both steps.
    */
-  void continueFrom(Replica<?> replica, InputStream snapshot) {
+  void continueFrom(MachineReplica<?> replica, InputStream snapshot) {
     replica.restore(snapshot, atCut.index);
     expect(replica, atCut);
     applyAfter(replica, atCut.index);
   }
 
   /** Applies the commands after this index, and compares the replica with the plain run. */
-  void applyAfter(Replica<?> replica, long index) {
+  void applyAfter(MachineReplica<?> replica, long index) {
     replica.apply(log.stream().filter(command -> command.index() > index).toList());
     expect(replica, atEnd);
   }
@@ -125,7 +125,7 @@ final class Trial {
 
   /** Restores the snapshot into a new machine, and returns the sorted bytes of a new snapshot. */
   private byte[] rewritten(byte[] snapshot, long index) {
-    try (Replica<?> replica = subject.open()) {
+    try (MachineReplica<?> replica = subject.open()) {
       replica.restore(new ByteArrayInputStream(snapshot), index);
       byte[] bytes = replica.snapshot();
       Arrays.sort(bytes);

@@ -13,7 +13,7 @@ enum Variation {
       "With one command at a time",
       "the machine breaks a rule of StateMachine. apply() must return one result for each command, even for an invalid one, and must change neither commands nor earlier results. writeTo() fails after a missing flush(). The generator must return only commands that this version knows") {
     @Override
-    void play(Trial trial, Replica<?> replica) {
+    void play(Trial trial, MachineReplica<?> replica) {
       // The trial has already made the plain run.
     }
   },
@@ -22,8 +22,8 @@ enum Variation {
       "On another instance",
       "the machine depends on more than its commands: on a clock, random numbers, identity hash codes or a static field") {
     @Override
-    void play(Trial trial, Replica<?> replica) {
-      try (Replica<?> other = trial.subject.open()) {
+    void play(Trial trial, MachineReplica<?> replica) {
+      try (MachineReplica<?> other = trial.subject.open()) {
         replica.apply(trial.head);
         other.apply(trial.log);
         trial.expect(replica, trial.atCut);
@@ -39,7 +39,7 @@ enum Variation {
       "With several commands in a batch",
       "apply() depends on where a batch begins or ends, but each server forms its own batches") {
     @Override
-    void play(Trial trial, Replica<?> replica) {
+    void play(Trial trial, MachineReplica<?> replica) {
       replica.applyBatch(trial.head);
       replica.applyBatch(trial.tail);
       trial.expect(replica, trial.atEnd);
@@ -50,7 +50,7 @@ enum Variation {
       "After the machine took a snapshot at index #",
       "snapshot(), writeTo() or release() changes the state") {
     @Override
-    void play(Trial trial, Replica<?> replica) {
+    void play(Trial trial, MachineReplica<?> replica) {
       replica.apply(trial.head);
       replica.snapshot();
       replica.apply(trial.tail);
@@ -62,7 +62,7 @@ enum Variation {
       "After a new machine restored the snapshot of index #",
       "the snapshot loses part of the state. Look for a missing field, a missing flush(), a number or text that does not fit its format, or a dependence on the order of a hash table") {
     @Override
-    void play(Trial trial, Replica<?> replica) {
+    void play(Trial trial, MachineReplica<?> replica) {
       trial.continueFrom(replica, trial.atCut.stream());
     }
   },
@@ -71,7 +71,7 @@ enum Variation {
       "After the snapshot of index # arrived a few bytes at a time",
       "restore() relies on available(), or expects read() to fill its array. Use readFully() or readNBytes()") {
     @Override
-    void play(Trial trial, Replica<?> replica) {
+    void play(Trial trial, MachineReplica<?> replica) {
       trial.continueFrom(replica, Streams.slow(trial.atCut.snapshot));
     }
   },
@@ -80,7 +80,7 @@ enum Variation {
       "After a used machine restored the snapshot of index #",
       "restore() keeps part of the old state, such as entries, a missing field, a cache or the order of a hash table. It must replace the whole state") {
     @Override
-    void play(Trial trial, Replica<?> replica) {
+    void play(Trial trial, MachineReplica<?> replica) {
       // A follower jumps forward to the leader's snapshot, and Raft.restore returns to older state.
       replica.apply(trial.head.subList(0, (trial.head.size() + 1) / 2));
       trial.continueFrom(replica, trial.atCut.stream());
@@ -92,11 +92,11 @@ enum Variation {
       "After the snapshot of index # was written late, on another thread",
       "the snapshot contains the effect of a later command: snapshot() must return a view that does not change. Copy mutable values too") {
     @Override
-    void play(Trial trial, Replica<?> replica) {
+    void play(Trial trial, MachineReplica<?> replica) {
       replica.apply(trial.head);
       byte[] snapshot = replica.snapshotWrittenAfter(() -> replica.apply(trial.tail));
       trial.expect(replica, trial.atEnd);
-      try (Replica<?> other = trial.subject.open()) {
+      try (MachineReplica<?> other = trial.subject.open()) {
         trial.continueFrom(other, new ByteArrayInputStream(snapshot));
       }
       trial.expectSameContent(snapshot, trial.atCut);
@@ -107,12 +107,12 @@ enum Variation {
       "After the snapshot of index # was written following a restore",
       "restore() changes data that an open view still uses. Let restore() build new objects") {
     @Override
-    void play(Trial trial, Replica<?> replica) {
+    void play(Trial trial, MachineReplica<?> replica) {
       replica.apply(trial.head);
       byte[] snapshot =
           replica.snapshotWrittenAfter(
               () -> replica.restore(trial.atEnd.stream(), trial.atEnd.index));
-      try (Replica<?> other = trial.subject.open()) {
+      try (MachineReplica<?> other = trial.subject.open()) {
         trial.continueFrom(other, new ByteArrayInputStream(snapshot));
       }
     }
@@ -122,13 +122,13 @@ enum Variation {
       "After several snapshots up to index #, of which some failed",
       "a snapshot depends on an earlier snapshot or restore. Each snapshot must contain the whole state, and the server may release a view without writing it") {
     @Override
-    void play(Trial trial, Replica<?> replica) {
+    void play(Trial trial, MachineReplica<?> replica) {
       int half = trial.head.size() / 2;
       replica.apply(trial.head.subList(0, half));
       replica.snapshot();
       replica.apply(trial.head.subList(half, trial.head.size()));
       replica.failSnapshots();
-      try (Replica<?> other = trial.subject.open()) {
+      try (MachineReplica<?> other = trial.subject.open()) {
         other.restore(new ByteArrayInputStream(replica.snapshot()), trial.atCut.index);
         trial.applyAfter(replica, trial.atCut.index);
         trial.continueFrom(replica, new ByteArrayInputStream(other.snapshot()));
@@ -140,12 +140,12 @@ enum Variation {
       "With another locale and time zone",
       "the machine uses the default locale or time zone, as String.format(), toUpperCase() and ZoneId.systemDefault() do. Pass Locale.ROOT or a fixed zone") {
     @Override
-    void play(Trial trial, Replica<?> replica) {
+    void play(Trial trial, MachineReplica<?> replica) {
       // Turkish has a dotless i and a decimal comma, and Arabic has other digits. The two zones
       // are 25 hours apart, so they never have the same date.
       for (Region region :
           List.of(Region.of("tr-TR", "GMT+13:45"), Region.of("ar-EG", "GMT-11:15"))) {
-        try (Replica<?> foreign = new Replica<>(trial.subject, region)) {
+        try (MachineReplica<?> foreign = new MachineReplica<>(trial.subject, region)) {
           foreign.apply(trial.head);
           trial.expect(foreign, trial.atCut);
           byte[] snapshot = foreign.snapshot();
@@ -160,7 +160,7 @@ enum Variation {
       "After a restart at index #",
       "the checkpoint does not match the stored state, or a field is not loaded. Implement DurableStateMachine, and store each checkpoint with the state, also that of an empty batch") {
     @Override
-    void play(Trial trial, Replica<?> replica) {
+    void play(Trial trial, MachineReplica<?> replica) {
       replica.applyBatch(trial.head);
       trial.applyAfter(replica, replica.restart());
       replica.skipTo(trial.atEnd.index + 1);
@@ -172,7 +172,7 @@ enum Variation {
       "After a failed and a complete restore of index #, each with a restart",
       "restore() does not store the state and the given checkpoint in one atomic step") {
     @Override
-    void play(Trial trial, Replica<?> replica) {
+    void play(Trial trial, MachineReplica<?> replica) {
       replica.apply(trial.head.subList(0, trial.head.size() / 2));
       replica.failRestore(trial.atCut.snapshot, trial.atCut.index);
       long stored = replica.restart();
@@ -188,8 +188,8 @@ enum Variation {
       "In the next version",
       "the next version gives an existing command another meaning. Keep the old meaning, and add a command for the new one") {
     @Override
-    void play(Trial trial, Replica<?> replica) {
-      try (Replica<?> next = trial.subject.openNext()) {
+    void play(Trial trial, MachineReplica<?> replica) {
+      try (MachineReplica<?> next = trial.subject.openNext()) {
         trial.applyAfter(next, 0);
       }
     }
@@ -199,8 +199,8 @@ enum Variation {
       "After the next version restored this version's snapshot of index #",
       "the next version must still read the old format of snapshots") {
     @Override
-    void play(Trial trial, Replica<?> replica) {
-      try (Replica<?> next = trial.subject.openNext()) {
+    void play(Trial trial, MachineReplica<?> replica) {
+      try (MachineReplica<?> next = trial.subject.openNext()) {
         trial.continueFrom(next, trial.atCut.stream());
       }
     }
@@ -210,8 +210,8 @@ enum Variation {
       "After this version restored the next version's snapshot of index #",
       "the next version must write the old format of snapshots until a new command needs the new one") {
     @Override
-    void play(Trial trial, Replica<?> replica) {
-      try (Replica<?> next = trial.subject.openNext()) {
+    void play(Trial trial, MachineReplica<?> replica) {
+      try (MachineReplica<?> next = trial.subject.openNext()) {
         next.apply(trial.head);
         trial.continueFrom(replica, new ByteArrayInputStream(next.snapshot()));
       }
@@ -222,7 +222,7 @@ enum Variation {
       "When the same log was applied later",
       "the machine reads a clock or random numbers. Use Command.timeMillis(), and put random values into the command") {
     @Override
-    void play(Trial trial, Replica<?> replica) {
+    void play(Trial trial, MachineReplica<?> replica) {
       replica.apply(trial.log);
       trial.expect(replica, trial.atEnd);
       trial.expectSameContent(replica.snapshot(), trial.atEnd);
@@ -240,13 +240,13 @@ enum Variation {
   }
 
   /** Applies the log to an empty replica, and throws a {@link Mismatch} at the first difference. */
-  abstract void play(Trial trial, Replica<?> replica);
+  abstract void play(Trial trial, MachineReplica<?> replica);
 
   Optional<Failure> check(Trial trial) {
     if (!appliesTo(trial.subject)) {
       return Optional.empty();
     }
-    try (Replica<?> replica = trial.subject.open()) {
+    try (MachineReplica<?> replica = trial.subject.open()) {
       play(trial, replica);
       return Optional.empty();
     } catch (Mismatch mismatch) {

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.protobuf.ByteString;
 import io.raftlessons.emptypage.ingress.Ingress;
 import io.raftlessons.emptypage.ingress.Ingress.Call;
-import io.raftlessons.emptypage.replica.Replica;
+import io.raftlessons.emptypage.replica.RaftReplica;
 import io.raftlessons.emptypage.run.Answer;
 import io.raftlessons.emptypage.run.CallOptions;
 import io.raftlessons.emptypage.run.HttpApi;
@@ -46,7 +46,7 @@ public final class LabNode implements Service {
   private static final String KEY_IN_USE = "key in use";
 
   private final LabServer lab;
-  private final Replica<?> replica;
+  private final RaftReplica<?> replica;
   private final Sessions sessions = new Sessions();
 
   /** The name of the latest session of each idempotency key. That session may have ended. */
@@ -59,7 +59,7 @@ public final class LabNode implements Service {
 
   public LabNode(
       LabServer lab,
-      Replica<?> replica,
+      RaftReplica<?> replica,
       Function<StoreOutside, Store> newStore,
       Ingress.Factory newIngress,
       RandomGenerator random) {

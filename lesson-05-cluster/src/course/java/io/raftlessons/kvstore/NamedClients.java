@@ -3,7 +3,7 @@ package io.raftlessons.kvstore;
 import static io.raftlessons.emptypage.members.MemberServer.MAX_SERVERS;
 
 import com.google.protobuf.ByteString;
-import io.raftlessons.emptypage.replica.Replica;
+import io.raftlessons.emptypage.replica.RaftReplica;
 import io.raftlessons.emptypage.run.Answer;
 import io.raftlessons.emptypage.store.Store.Request;
 import io.raftlessons.kvstore.wire.NodeMessage;
@@ -30,7 +30,7 @@ final class NamedClients {
 
   private record Waiting(Request request, LabCall call) {}
 
-  private final Replica<?> replica;
+  private final RaftReplica<?> replica;
   private final Sessions sessions;
 
   /** The open calls, by the id of their messages. */
@@ -41,7 +41,7 @@ final class NamedClients {
 
   private long lastId;
 
-  NamedClients(Replica<?> replica, Sessions sessions, RandomGenerator random) {
+  NamedClients(RaftReplica<?> replica, Sessions sessions, RandomGenerator random) {
     this.replica = replica;
     this.sessions = sessions;
     lastId = random.nextLong();

@@ -7,7 +7,7 @@ import static java.nio.file.StandardOpenOption.SYNC;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 
 import io.raftlessons.emptypage.RaftServer.Saved;
-import io.raftlessons.emptypage.replica.Replica;
+import io.raftlessons.emptypage.replica.RaftReplica;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
 import io.raftlessons.emptypage.storage.SavedState;
 import io.raftlessons.emptypage.storage.Storage;
@@ -187,7 +187,7 @@ record ClusterFiles(Path root, Classes classes) {
   }
 
   private boolean isNumberUsed(int server) throws IOException {
-    return server < Replica.FIRST_SERVERS || hasClusterId(root.resolve(joinFile(server)));
+    return server < RaftReplica.FIRST_SERVERS || hasClusterId(root.resolve(joinFile(server)));
   }
 
   private boolean hasClusterId(Path file) throws IOException {

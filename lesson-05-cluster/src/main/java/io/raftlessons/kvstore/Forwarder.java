@@ -5,7 +5,7 @@ import static io.raftlessons.emptypage.RaftServer.NOBODY;
 import io.raftlessons.emptypage.ingress.Ingress;
 import io.raftlessons.emptypage.ingress.Ingress.Attempt;
 import io.raftlessons.emptypage.ingress.Ingress.Call;
-import io.raftlessons.emptypage.replica.Replica;
+import io.raftlessons.emptypage.replica.RaftReplica;
 import io.raftlessons.emptypage.store.Store.Request;
 import io.raftlessons.kvstore.wire.NodeMessage;
 import io.raftlessons.kvstore.wire.OpenSession;
@@ -46,7 +46,7 @@ final class Forwarder implements CancellableIngress.Listener {
 
   private record RecentSession(int client, long openedAtMillis) {}
 
-  private final Replica<?> replica;
+  private final RaftReplica<?> replica;
   private final LongSupplier millis;
   private final PauseDetector pauses;
   private final SessionNames names;
@@ -63,7 +63,10 @@ final class Forwarder implements CancellableIngress.Listener {
   private int hintedLeader = NOBODY; // of the last refusal that has named a leader
 
   Forwarder(
-      Replica<?> replica, Ingress.Factory newIngress, RandomGenerator random, LongSupplier millis) {
+      RaftReplica<?> replica,
+      Ingress.Factory newIngress,
+      RandomGenerator random,
+      LongSupplier millis) {
     this.replica = replica;
     this.millis = millis;
     names = new SessionNames(random);

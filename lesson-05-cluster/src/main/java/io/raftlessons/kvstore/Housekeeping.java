@@ -1,6 +1,6 @@
 package io.raftlessons.kvstore;
 
-import io.raftlessons.emptypage.replica.Replica;
+import io.raftlessons.emptypage.replica.RaftReplica;
 import io.raftlessons.kvstore.wire.Command;
 import java.util.function.LongSupplier;
 
@@ -17,7 +17,7 @@ final class Housekeeping {
 
   private static final long NEVER = Long.MAX_VALUE;
 
-  private final Replica<?> replica;
+  private final RaftReplica<?> replica;
   private final ReplicatedState state;
   private final LongSupplier millis;
 
@@ -28,7 +28,7 @@ final class Housekeeping {
 
   private long answerBytes; // after the last proposal of a clock entry
 
-  Housekeeping(Replica<?> replica, ReplicatedState state, LongSupplier millis) {
+  Housekeeping(RaftReplica<?> replica, ReplicatedState state, LongSupplier millis) {
     this.replica = replica;
     this.state = state;
     this.millis = millis;

@@ -12,7 +12,7 @@ import io.raftlessons.emptypage.ingress.Ingress.Call;
 import io.raftlessons.emptypage.replica.LocalHttpServer;
 import io.raftlessons.emptypage.replica.LocalHttpServer.Response;
 import io.raftlessons.emptypage.replica.MainLoop;
-import io.raftlessons.emptypage.replica.Replica;
+import io.raftlessons.emptypage.replica.RaftReplica;
 import io.raftlessons.kvstore.Membership.Action;
 import io.raftlessons.kvstore.Membership.Result;
 import java.io.IOException;
@@ -42,12 +42,12 @@ final class HttpFront implements LocalHttpServer.Handler {
   private static final Response OVERLOADED =
       new Response(503, "this server is overloaded. Retry in a second");
 
-  private final MainLoop<Replica<Node>> loop;
+  private final MainLoop<RaftReplica<Node>> loop;
   private final Ports ports;
   private final Timeouts timeouts;
   private final AtomicInteger lastCall = new AtomicInteger();
 
-  HttpFront(MainLoop<Replica<Node>> loop, Ports ports, Timeouts timeouts) {
+  HttpFront(MainLoop<RaftReplica<Node>> loop, Ports ports, Timeouts timeouts) {
     this.loop = loop;
     this.ports = ports;
     this.timeouts = timeouts;

@@ -1,7 +1,7 @@
 package io.raftlessons.kvstore;
 
 import com.google.protobuf.ByteString;
-import io.raftlessons.emptypage.replica.Replica;
+import io.raftlessons.emptypage.replica.RaftReplica;
 import io.raftlessons.kvstore.wire.Command;
 import io.raftlessons.kvstore.wire.NodeMessage;
 import java.util.Set;
@@ -52,12 +52,12 @@ final class Membership {
     }
   }
 
-  private final Replica<?> replica;
+  private final RaftReplica<?> replica;
   private final RandomGenerator random;
   private @Nullable Change open; // null if no change is open
   private long ticks;
 
-  Membership(Replica<?> replica, RandomGenerator random) {
+  Membership(RaftReplica<?> replica, RandomGenerator random) {
     this.replica = replica;
     this.random = random;
   }

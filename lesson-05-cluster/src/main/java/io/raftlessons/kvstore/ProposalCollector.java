@@ -1,6 +1,6 @@
 package io.raftlessons.kvstore;
 
-import io.raftlessons.emptypage.replica.Replica;
+import io.raftlessons.emptypage.replica.RaftReplica;
 import io.raftlessons.emptypage.store.ShrinkableStore;
 import io.raftlessons.emptypage.store.Store;
 import io.raftlessons.emptypage.store.Store.Request;
@@ -21,14 +21,15 @@ final class ProposalCollector implements StoreOutside {
     void answer(int client, int number, String value);
   }
 
-  private final Replica<?> replica;
+  private final RaftReplica<?> replica;
   private final Listener listener;
   private final Store store;
 
   /** The commands for the request that the store is handling; null between two requests. */
   private @Nullable List<String> collected;
 
-  ProposalCollector(Replica<?> replica, Function<StoreOutside, Store> newStore, Listener listener) {
+  ProposalCollector(
+      RaftReplica<?> replica, Function<StoreOutside, Store> newStore, Listener listener) {
     this.replica = replica;
     this.listener = listener;
     store = newStore.apply(this);

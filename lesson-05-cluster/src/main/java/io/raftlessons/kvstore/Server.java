@@ -3,7 +3,7 @@ package io.raftlessons.kvstore;
 import io.raftlessons.emptypage.ingress.Ingress;
 import io.raftlessons.emptypage.network.Network;
 import io.raftlessons.emptypage.replica.MainLoop;
-import io.raftlessons.emptypage.replica.Replica;
+import io.raftlessons.emptypage.replica.RaftReplica;
 import io.raftlessons.emptypage.storage.SavedState;
 import io.raftlessons.wire.plain.Wire.Packet;
 import java.io.IOException;
@@ -26,7 +26,7 @@ final class Server {
   private final Ports ports;
   private final Classes classes;
   private final Timeouts timeouts;
-  private final MainLoop<Replica<Node>> loop;
+  private final MainLoop<RaftReplica<Node>> loop;
   private final Random random = new Random();
 
   /** Marks each packet, because the leader of another cluster would overwrite this server's log. */
@@ -51,14 +51,15 @@ final class Server {
     Network network = listen();
     BiConsumer<Integer, Packet> sender =
         (to, packet) -> network.send(to, packet.toBuilder().setCluster(cluster).build());
-    Replica<Node> replica = new Replica<>(me, disk, sender, random, classes::raft, this::newNode);
+    RaftReplica<Node> replica =
+        new RaftReplica<>(me, disk, sender, random, classes::raft, this::newNode);
     uploader.start();
     System.out.println("s" + me + " runs at " + ports.httpUrl(me));
     System.out.println("Its classes are " + classes.names());
     loop.run(replica, () -> tick(replica), replica::flush);
   }
 
-  private Node newNode(Replica<?> replica) {
+  private Node newNode(RaftReplica<?> replica) {
     LongSupplier millis = () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     Ingress.Factory ingress = GaplessIngress.ifNeeded(classes::ingress, classes::store, millis);
     return new Node(
@@ -67,7 +68,7 @@ final class Server {
         new Membership(replica, random));
   }
 
-  private void tick(Replica<Node> replica) {
+  private void tick(RaftReplica<Node> replica) {
     replica.tick();
     replica.machine().tick();
     replica.compactIfDue();

@@ -1,6 +1,6 @@
 package io.raftlessons.kvstore;
 
-import io.raftlessons.emptypage.replica.Replica;
+import io.raftlessons.emptypage.replica.RaftReplica;
 import io.raftlessons.emptypage.store.Store;
 import io.raftlessons.emptypage.store.Store.Request;
 import io.raftlessons.emptypage.store.Store.StoreOutside;
@@ -26,7 +26,7 @@ import java.util.function.LongSupplier;
 final class StoreServer {
   private record RequestId(int client, int number) {}
 
-  private final Replica<?> replica;
+  private final RaftReplica<?> replica;
   private final Sessions sessions;
   private final ProposalCollector proposals;
   private final Store store;
@@ -45,7 +45,7 @@ final class StoreServer {
   private long answeredBytes;
 
   StoreServer(
-      Replica<?> replica,
+      RaftReplica<?> replica,
       Sessions sessions,
       Function<StoreOutside, Store> newStore,
       LongSupplier millis) {

@@ -10,11 +10,11 @@
  *            |      <-- reply ---     |   ^                   |
  *        [Ingress]      |     propose |   | apply             +-- Quota
  *                       |             v   |
- *                       |  [Raft] -- Replica -- Batch -- [Network] -- the followers
- *                       |                         |
- *                       |             [Storage] [SnapshotFile]
- *                       |                         |
- *                       |                      Uploader -- [Archive] -- S3
+ *                       |  [Raft] -- RaftReplica -- Batch -- [Network] -- the followers
+ *                       |                             |
+ *                       |                 [Storage] [SnapshotFile]
+ *                       |                             |
+ *                       |                          Uploader -- [Archive] -- S3
  * }</pre>
  *
  * <p>Every server has all parts. The class {@code Server} creates them, and {@code Node} passes

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlessons.emptypage.replica.LocalHttpServer;
 import io.raftlessons.emptypage.replica.LocalHttpServer.Response;
 import io.raftlessons.emptypage.replica.MainLoop;
-import io.raftlessons.emptypage.replica.Replica;
+import io.raftlessons.emptypage.replica.RaftReplica;
 import io.raftlessons.emptypage.run.HttpCalls;
 import java.io.IOException;
 import java.time.Duration;
@@ -49,9 +49,9 @@ class HttpFrontTest {
   }
 
   private static HttpFront overloadedFront(Duration tick) {
-    MainLoop<Replica<Node>> loop = new MainLoop<>(tick);
+    MainLoop<RaftReplica<Node>> loop = new MainLoop<>(tick);
     for (int i = 0; i < 10_000; i++) {
-      loop.offer(Replica::tick);
+      loop.offer(RaftReplica::tick);
     }
     return new HttpFront(loop, new Ports(8001), new Timeouts(tick));
   }

@@ -2,7 +2,7 @@ package io.raftlessons.kvstore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlessons.emptypage.replica.Replica;
+import io.raftlessons.emptypage.replica.RaftReplica;
 import io.raftlessons.kvstore.Membership.Action;
 import io.raftlessons.kvstore.Membership.Result;
 import java.io.IOException;
@@ -19,7 +19,7 @@ class MembershipTest {
   @Test
   void replacedLeaderDoesNotConfirmAVoterThatItsSuccessorHasRemoved() throws IOException {
     cluster = new TestCluster(tickLength);
-    Replica<Node> old = cluster.leader();
+    RaftReplica<Node> old = cluster.leader();
     cluster.servers.remove(old);
     cluster.tick(100);
     assertThat(change(Action.REMOVE, old.me())).isCompletedWithValue(Result.DONE);

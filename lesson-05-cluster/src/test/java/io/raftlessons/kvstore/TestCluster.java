@@ -3,7 +3,7 @@ package io.raftlessons.kvstore;
 import io.raftlessons.emptypage.lesson5.PlainIngress;
 import io.raftlessons.emptypage.lesson5.PlainRaft;
 import io.raftlessons.emptypage.lesson5.PlainStore;
-import io.raftlessons.emptypage.replica.Replica;
+import io.raftlessons.emptypage.replica.RaftReplica;
 import io.raftlessons.emptypage.snapshotfile.SnapshotFile;
 import io.raftlessons.emptypage.storage.SavedState;
 import io.raftlessons.emptypage.storage.Storage;
@@ -18,7 +18,7 @@ import java.util.Random;
 /** Runs three servers with our classes in simulated time, without the wrappers of lab. */
 final class TestCluster {
   /** The servers that get ticks and packets. A test pauses a server by removing it. */
-  final List<Replica<Node>> servers = new ArrayList<>();
+  final List<RaftReplica<Node>> servers = new ArrayList<>();
 
   final List<SavedState> disks = new ArrayList<>();
 
@@ -32,19 +32,20 @@ final class TestCluster {
     for (int me = 0; me < 3; me++) {
       SavedState disk = new SavedState(new NoFiles(), new NoFiles());
       disks.add(disk);
-      servers.add(new Replica<>(me, disk, this::deliver, random, PlainRaft::new, this::newNode));
+      servers.add(
+          new RaftReplica<>(me, disk, this::deliver, random, PlainRaft::new, this::newNode));
     }
     tick(100);
   }
 
-  Replica<Node> leader() {
-    return servers.stream().filter(Replica::isLeader).findFirst().orElseThrow();
+  RaftReplica<Node> leader() {
+    return servers.stream().filter(RaftReplica::isLeader).findFirst().orElseThrow();
   }
 
   void tick(int ticks) {
     for (int i = 0; i < ticks; i++) {
       millis += tickLength.toMillis();
-      for (Replica<Node> server : servers) {
+      for (RaftReplica<Node> server : servers) {
         server.tick();
         server.machine().tick();
         server.compactIfDue();
@@ -53,7 +54,7 @@ final class TestCluster {
     }
   }
 
-  private Node newNode(Replica<?> replica) {
+  private Node newNode(RaftReplica<?> replica) {
     return new Node(
         new Forwarder(replica, PlainIngress::new, random, () -> millis),
         new StoreServer(replica, new Sessions(), PlainStore::new, () -> millis),

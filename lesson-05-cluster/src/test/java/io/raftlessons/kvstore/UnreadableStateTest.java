@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.raftlessons.emptypage.lesson5.PlainRaft;
-import io.raftlessons.emptypage.replica.Replica;
+import io.raftlessons.emptypage.replica.RaftReplica;
 import io.raftlessons.emptypage.storage.SavedState;
 import java.io.IOException;
 import java.time.Duration;
@@ -15,7 +15,7 @@ class UnreadableStateTest {
   @Test
   void startNamesTheSnapshotThatTheStoreCannotRead() throws IOException {
     TestCluster cluster = new TestCluster(Duration.ofMillis(10));
-    Replica<Node> leader = cluster.leader();
+    RaftReplica<Node> leader = cluster.leader();
     leader.compact(1, leader.machine().snapshot() + ";not a session");
     leader.flush();
 
@@ -24,7 +24,7 @@ class UnreadableStateTest {
     Throwable failure =
         catchThrowable(
             () ->
-                new Replica<>(
+                new RaftReplica<>(
                     me,
                     disk,
                     (to, packet) -> {},

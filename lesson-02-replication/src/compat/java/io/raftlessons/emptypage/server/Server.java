@@ -28,7 +28,7 @@ import java.util.function.BiConsumer;
 /**
  * Joins Raft to the network, the disk and a state machine, on one thread.
  *
- * @deprecated use {@link io.raftlessons.emptypage.replica.Replica}
+ * @deprecated use {@link io.raftlessons.emptypage.replica.RaftReplica}
  */
 @Deprecated
 public class Server implements ReadOutside {

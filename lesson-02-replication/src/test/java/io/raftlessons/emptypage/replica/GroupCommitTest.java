@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.CsvFileSource;
 
 /** Cuts the power at each operation of the disk, and compares the disk with all that has left. */
 class GroupCommitTest {
-  private static final Replica.RaftFactory PLAIN =
+  private static final RaftReplica.RaftFactory PLAIN =
       (me, servers, saved, snapshot, outside) -> new PlainRaft(me, servers, saved, outside);
 
   private final List<Packet> sent = new ArrayList<>();
@@ -121,10 +121,10 @@ class GroupCommitTest {
 
   @Test
   void waitingTasksShareOneSaveAndOnePacketForEachFollower() throws IOException {
-    Replica<Echo> replica = start(new TestDisk(1).disk, PLAIN);
+    RaftReplica<Echo> replica = start(new TestDisk(1).disk, PLAIN);
     elect(replica);
     sent.clear();
-    MainLoop<Replica<Echo>> loop = new MainLoop<>(Duration.ofHours(1));
+    MainLoop<RaftReplica<Echo>> loop = new MainLoop<>(Duration.ofHours(1));
     List.of("a", "b", "c").forEach(command -> loop.offer(server -> server.propose(command)));
     Runnable flushAndEnd =
         () -> {
@@ -158,9 +158,9 @@ class GroupCommitTest {
   }
 
   private void cutPower(
-      Replica.RaftFactory raft, Consumer<Replica<Echo>> work, Consumer<SavedState> check)
+      RaftReplica.RaftFactory raft, Consumer<RaftReplica<Echo>> work, Consumer<SavedState> check)
       throws IOException {
-    List<Replica<Echo>> started = new ArrayList<>();
+    List<RaftReplica<Echo>> started = new ArrayList<>();
     new PowerCuts("Something has left before its save", 4)
         .afterEachOperation(
             disk -> started.add(start(disk, raft)),
@@ -168,10 +168,10 @@ class GroupCommitTest {
             disk -> check.accept(open(disk)));
   }
 
-  private Replica<Echo> start(Disk disk, Replica.RaftFactory raft) throws IOException {
+  private RaftReplica<Echo> start(Disk disk, RaftReplica.RaftFactory raft) throws IOException {
     sent.clear();
     answered.clear();
-    return new Replica<>(
+    return new RaftReplica<>(
         0,
         open(disk),
         (to, packet) -> sent.add(packet),
@@ -185,7 +185,7 @@ class GroupCommitTest {
         new PlainStorage(MapDbVolume.open(disk, "raft.db")), new PlainSnapshotFile(disk));
   }
 
-  private static void elect(Replica<?> replica) {
+  private static void elect(RaftReplica<?> replica) {
     while (replica.term() == 0) {
       replica.tick();
       replica.flush();
@@ -203,7 +203,7 @@ class GroupCommitTest {
   }
 
   /** Confirms each applied command to a client of its own, and to another server. */
-  private record Echo(Replica<?> replica, List<String> answered) implements StateMachine {
+  private record Echo(RaftReplica<?> replica, List<String> answered) implements StateMachine {
     @Override
     public void apply(String command) {
       CompletableFuture<String> client = new CompletableFuture<>();

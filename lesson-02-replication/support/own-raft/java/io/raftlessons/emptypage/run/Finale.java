@@ -2,7 +2,7 @@ package io.raftlessons.emptypage.run;
 
 import io.raftlessons.course.UsageException;
 import io.raftlessons.emptypage.check.Implementation;
-import io.raftlessons.emptypage.replica.Replica;
+import io.raftlessons.emptypage.replica.RaftReplica;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -26,7 +26,7 @@ public interface Finale {
 
   /** Creates the store and the ingress of one server. */
   Service service(
-      Implementation classes, LabServer server, Replica<?> replica, RandomGenerator random);
+      Implementation classes, LabServer server, RaftReplica<?> replica, RandomGenerator random);
 
   /** Returns the command of an entry in a form that people can read. */
   String describe(String command);

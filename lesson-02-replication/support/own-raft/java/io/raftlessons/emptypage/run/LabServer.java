@@ -7,7 +7,7 @@ import io.raftlessons.emptypage.RaftServer.Saved;
 import io.raftlessons.emptypage.check.Entries;
 import io.raftlessons.emptypage.check.Implementation;
 import io.raftlessons.emptypage.members.Voters;
-import io.raftlessons.emptypage.replica.Replica;
+import io.raftlessons.emptypage.replica.RaftReplica;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.InstallSnapshot;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
 import io.raftlessons.emptypage.storage.SavedState;
@@ -27,8 +27,8 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * Wraps a {@link Replica} for the console: checks and reports what Raft does, and hosts the {@link
- * Service} of the lesson. One thread calls all methods.
+ * Wraps a {@link RaftReplica} for the console: checks and reports what Raft does, and hosts the
+ * {@link Service} of the lesson. One thread calls all methods.
  */
 public final class LabServer {
   private static final int RETRY_TICKS = 10;
@@ -56,7 +56,7 @@ public final class LabServer {
   private final Environment environment;
   private final int me;
   private final SavedState disk;
-  private final Replica<Service> replica;
+  private final RaftReplica<Service> replica;
   private final MinorityEntries minorityEntries = new MinorityEntries();
 
   /** The term of the last message that this server has sent; 0 before the first one. */
@@ -81,11 +81,11 @@ public final class LabServer {
       reportVoters(snapshot.voters());
     }
     reportNewSnapshot();
-    Replica.RaftFactory watchedRaft =
+    RaftReplica.RaftFactory watchedRaft =
         (id, servers, saved, start, outside) ->
             classes.raft().start(id, servers, saved, start, new WatchedOutside(outside));
     replica =
-        new Replica<>(
+        new RaftReplica<>(
             me,
             disk,
             this::transmit,
@@ -94,7 +94,7 @@ public final class LabServer {
             host -> newService(classes, host));
   }
 
-  private Service newService(Implementation classes, Replica<?> host) {
+  private Service newService(Implementation classes, RaftReplica<?> host) {
     if (classes.store().isPresent()) {
       return Finale.load().service(classes, this, host, environment.random());
     }

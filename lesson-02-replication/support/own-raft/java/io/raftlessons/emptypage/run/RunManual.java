@@ -1,7 +1,7 @@
 package io.raftlessons.emptypage.run;
 
 import io.raftlessons.emptypage.replica.LocalHttpServer;
-import io.raftlessons.emptypage.replica.Replica;
+import io.raftlessons.emptypage.replica.RaftReplica;
 import java.util.Locale;
 
 /** The part of {@code ./lab raft run --help} that describes the HTTP interface and the data. */
@@ -70,7 +70,7 @@ final class RunManual {
       server, and add a new one.
       """;
   private static final String SNAPSHOTS =
-      "Each server takes a snapshot after about " + Replica.SNAPSHOT_ENTRIES + " entries.\n";
+      "Each server takes a snapshot after about " + RaftReplica.SNAPSHOT_ENTRIES + " entries.\n";
   private static final String BUCKET =
       """
       Our solution takes the place of each class that you have not written. With our store, the

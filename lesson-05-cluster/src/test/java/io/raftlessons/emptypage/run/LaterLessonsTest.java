@@ -12,7 +12,7 @@ import io.raftlessons.emptypage.ingress.Ingress.Attempt;
 import io.raftlessons.emptypage.ingress.Ingress.Call;
 import io.raftlessons.emptypage.lesson5.PlainRaft;
 import io.raftlessons.emptypage.lesson5.PlainStore;
-import io.raftlessons.emptypage.replica.Replica;
+import io.raftlessons.emptypage.replica.RaftReplica;
 import io.raftlessons.emptypage.run.finale.Caller;
 import io.raftlessons.emptypage.run.finale.ChaosHistory;
 import io.raftlessons.emptypage.run.finale.TestClient;
@@ -79,7 +79,7 @@ class LaterLessonsTest {
     OneThreadCluster cluster = start(4);
     int away = cluster.follower();
     cluster.isolated = away;
-    for (int i = 0; i < 2 * Replica.SNAPSHOT_ENTRIES; i++) {
+    for (int i = 0; i < 2 * RaftReplica.SNAPSHOT_ENTRIES; i++) {
       cluster.request(cluster.leader(), "PUT", "key" + i, "value" + i);
     }
     cluster.isolated = -1;
@@ -91,7 +91,8 @@ class LaterLessonsTest {
         .startsWith(Servers.name(away));
     cluster.start(away);
     assertThat(answer(cluster.request(away, "GET", "key1", "")).text()).isEqualTo("value1");
-    assertThat(cluster.server(away).disk().saved().log()).hasSizeLessThan(Replica.SNAPSHOT_ENTRIES);
+    assertThat(cluster.server(away).disk().saved().log())
+        .hasSizeLessThan(RaftReplica.SNAPSHOT_ENTRIES);
   }
 
   @Test
@@ -112,7 +113,7 @@ class LaterLessonsTest {
               Proxy.newProxyInstance(type.getClassLoader(), type.getInterfaces(), spy);
         };
     var cluster = new OneThreadCluster(new Program(4, true), Implementation.of(recording));
-    for (int i = 0; i < Replica.SNAPSHOT_ENTRIES + 2; i++) {
+    for (int i = 0; i < RaftReplica.SNAPSHOT_ENTRIES + 2; i++) {
       cluster.request(0, "PUT", "k", "v");
     }
     cluster.server(0).compact();

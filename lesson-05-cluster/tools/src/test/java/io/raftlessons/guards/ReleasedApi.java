@@ -77,6 +77,7 @@ final class ReleasedApi {
       return classes.stream()
           .map(entry -> entry.getName().replace('/', '.'))
           .map(name -> name.substring(ROOT.length(), name.length() - ".class".length()))
+          .filter(name -> !name.startsWith("emptypage.replica.Replica")) // no guide has a use of it
           .toList();
     }
   }

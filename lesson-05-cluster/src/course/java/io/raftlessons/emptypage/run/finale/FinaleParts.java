@@ -2,7 +2,7 @@ package io.raftlessons.emptypage.run.finale;
 
 import io.raftlessons.emptypage.check.Implementation;
 import io.raftlessons.emptypage.ingress.Ingress;
-import io.raftlessons.emptypage.replica.Replica;
+import io.raftlessons.emptypage.replica.RaftReplica;
 import io.raftlessons.emptypage.run.ClusterData;
 import io.raftlessons.emptypage.run.Finale;
 import io.raftlessons.emptypage.run.LabServer;
@@ -24,7 +24,7 @@ public final class FinaleParts implements Finale {
 
   @Override
   public Service service(
-      Implementation classes, LabServer server, Replica<?> replica, RandomGenerator random) {
+      Implementation classes, LabServer server, RaftReplica<?> replica, RandomGenerator random) {
     Ingress.Factory ingress = classes.ingress().orElseGet(OURS::ingress);
     return new LabNode(server, replica, classes.store().orElseThrow(), ingress, random);
   }

@@ -68,7 +68,7 @@ final class SimLogNode {
   private final EventLoop observing;
   private final SharedTransport transport;
   private final CopyChecks copies;
-  private final List<Replica> replicas = new ArrayList<>();
+  private final List<PartitionReplica> replicas = new ArrayList<>();
   private final LogNode logs;
 
   /**
@@ -90,7 +90,7 @@ final class SimLogNode {
     disk = LogNode.diskId(new FileStableStore(host.disk(), directory), random);
     copies = new CopyChecks(cluster, id, disk);
     for (int number = 0; number < cluster.partitions().size(); number++) {
-      replicas.add(new Replica(number));
+      replicas.add(new PartitionReplica(number));
     }
     LogStore copyStore =
         new ObservedCopyStore(
@@ -140,7 +140,7 @@ final class SimLogNode {
             new KeyValuePartitions.Division(0, 0),
             KeyValueMachine.Limits.defaults(),
             ReferenceSuspensionRules::new);
-    for (Replica replica : replicas) {
+    for (PartitionReplica replica : replicas) {
       machine.watch(replica.chainKey, chain -> chainChanged(replica.number, chain));
     }
     FileStableStore stable = new FileStableStore(host.disk(), "raft");
@@ -223,7 +223,7 @@ final class SimLogNode {
 
   /** Reads at this node if it leads the partition. */
   void read(int partition) {
-    Replica replica = replicas.get(partition);
+    PartitionReplica replica = replicas.get(partition);
     long before = replica.checks.acknowledged();
     long began = world.now();
     ReadOutcome answer =
@@ -291,13 +291,13 @@ final class SimLogNode {
       world.reach().count("chain: " + answer);
     }
 
-    private Replica replicaOf(String key) {
+    private PartitionReplica replicaOf(String key) {
       return replicas.stream().filter(r -> r.chainKey.equals(key)).findFirst().orElseThrow();
     }
   }
 
   /** Takes the place of one partition's state machine on this node. */
-  private final class Replica implements PartitionLog.Listener {
+  private final class PartitionReplica implements PartitionLog.Listener {
     final int number;
     final String chainKey;
     final PartitionChecks checks;
@@ -307,7 +307,7 @@ final class SimLogNode {
     /** The records of clients at this node that are not committed yet, by LSN. */
     final Map<Long, ByteString> pending = new TreeMap<>();
 
-    Replica(int number) {
+    PartitionReplica(int number) {
       this.number = number;
       chainKey = KeyValuePartitions.chainKey(0, number);
       checks = cluster.partition(number);

@@ -31,7 +31,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** Joins Raft to the disk, the network and a state machine of type M, on one thread. */
-public final class Replica<M extends StateMachine> {
+public final class RaftReplica<M extends StateMachine> {
   /** The constructor of a Raft. */
   public interface RaftFactory {
     RaftServer start(int me, int servers, Saved saved, Snapshot snapshot, ReadOutside outside);
@@ -80,13 +80,13 @@ public final class Replica<M extends StateMachine> {
   private int lastLeader = NOBODY;
   private long lastLeaderTick;
 
-  public Replica(
+  public RaftReplica(
       int me,
       SavedState disk,
       BiConsumer<Integer, Packet> network,
       RandomGenerator random,
       RaftFactory newRaft,
-      Function<Replica<?>, M> newMachine) {
+      Function<RaftReplica<?>, M> newMachine) {
     this.me = me;
     this.random = random;
     batch = new Batch(me, disk, network);

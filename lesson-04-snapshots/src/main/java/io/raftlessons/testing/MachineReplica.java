@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Calls one instance of the machine as a server does, and reports its exceptions as mismatches. */
-final class Replica<M extends StateMachine> implements AutoCloseable {
+final class MachineReplica<M extends StateMachine> implements AutoCloseable {
   /** The id of the latest replica. Ids differ, are negative and need 64 bits, as real ones may. */
   private static final AtomicLong LAST_ID = new AtomicLong(Long.MIN_VALUE);
 
@@ -56,7 +56,7 @@ final class Replica<M extends StateMachine> implements AutoCloseable {
 
   private M machine;
 
-  Replica(Subject<M> subject, @Nullable Region region) {
+  MachineReplica(Subject<M> subject, @Nullable Region region) {
     this.subject = subject;
     this.region = region;
     directory = subject.isStored() ? createDirectory() : null;
