@@ -31,11 +31,6 @@ public final class FailStopLoop implements EventLoop {
   }
 
   @Override
-  public void executeBlocking(Runnable task) {
-    loop.executeBlocking(() -> run(task));
-  }
-
-  @Override
   public Timer schedule(long delayNanos, Runnable task) {
     return loop.schedule(delayNanos, () -> run(task));
   }

@@ -9,15 +9,13 @@ import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.PriorityQueue;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the state machine on the apply loop. Unless the host is in direct mode, that loop has its
- * own thread, so a slow state machine cannot keep the server from processing the leader's messages.
- * Batches that have waited for a busy machine are merged, up to the {@link MergeLimit}. In the
- * direct mode, commands and queries pause whenever they have used up a {@link TimeSlice}.
+ * Runs the state machine on the apply loop. That loop has its own thread, so a slow state machine
+ * cannot keep the server from processing the leader's messages. Batches that have waited for a busy
+ * machine are merged, up to the {@link MergeLimit}.
  */
 final class Applier {
   /**
@@ -54,10 +52,6 @@ final class Applier {
   private final MachineCursor cursor;
   private final Consumer<Batch> done;
   private final MachineGuard guard;
-  private final BooleanSupplier onRaftLoop;
-  private final TimeSlice commandTime;
-  private final TimeSlice queryTime;
-  private final BatchLimit batchLimit;
   private final MergeLimit mergeLimit;
 
   /**
@@ -82,7 +76,7 @@ final class Applier {
    */
   private @Nullable Entry part;
 
-  /** The tasks that wait to be merged, for a part to be stored, or for the next time slice. */
+  /** The tasks that wait to be merged, or for a part to be stored. */
   private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
 
   /** Whether the apply loop has a task that will run the newest entries in {@link #waiting}. */
@@ -97,15 +91,11 @@ final class Applier {
   private final List<ViewRequest> views = new ArrayList<>();
 
   /**
-   * @param onRaftLoop returns whether the caller runs on the thread of the raft loop
-   * @param sliceNanos how long commands, and how long queries, may hold that thread at a time
-   * @param callNanos how long a call of the machine on any other thread should take at most
+   * @param callNanos how long a call of the machine should take at most
    * @param done is called on the apply loop after each batch
    */
   Applier(
       EventLoop loop,
-      BooleanSupplier onRaftLoop,
-      long sliceNanos,
       long callNanos,
       MachineCursor cursor,
       MachineGuard guard,
@@ -114,10 +104,6 @@ final class Applier {
     this.cursor = cursor;
     this.done = done;
     this.guard = guard;
-    this.onRaftLoop = onRaftLoop;
-    commandTime = new TimeSlice(loop, sliceNanos, this::runWaiting);
-    queryTime = new TimeSlice(loop, sliceNanos, this::serveReads);
-    batchLimit = new BatchLimit(sliceNanos, cursor.machine());
     mergeLimit = new MergeLimit(callNanos);
   }
 
@@ -144,31 +130,17 @@ final class Applier {
   }
 
   private void inOrder(Runnable task) {
-    loop.execute(() -> runInOrder(task));
-  }
-
-  /** Works like {@link #inOrder} for a task that reads a snapshot. */
-  private void inOrderBlocking(Runnable task) {
-    loop.executeBlocking(() -> runInOrder(task));
-  }
-
-  private void runInOrder(Runnable task) {
-    waiting.add(task);
-    runWaiting();
+    loop.execute(
+        () -> {
+          waiting.add(task);
+          runWaiting();
+        });
   }
 
   private void runWaiting() {
-    while (part == null && !waiting.isEmpty() && !mustPause(commandTime)) {
+    while (part == null && !waiting.isEmpty()) {
       waiting.remove().run();
     }
-  }
-
-  /**
-   * Returns whether work must wait for its next time slice. Work on another thread never waits, so
-   * a task that may block is never left over for the raft loop.
-   */
-  private boolean mustPause(TimeSlice slice) {
-    return slice.isUsedUp() && onRaftLoop.getAsBoolean();
   }
 
   /**
@@ -176,10 +148,7 @@ final class Applier {
    * never overtake a waiting view or restore, which belongs to its place in the log.
    */
   private List<Entry> nextBatch(List<Entry> oldest) {
-    int limit =
-        onRaftLoop.getAsBoolean()
-            ? Math.max(oldest.size(), batchLimit.entries())
-            : mergeLimit.entries(oldest.size());
+    int limit = mergeLimit.entries(oldest.size());
     List<Entry> batch = new ArrayList<>(takeUpTo(limit, oldest));
     while (batch.size() < limit && waiting.peek() instanceof Committed next) {
       waiting.remove();
@@ -211,17 +180,10 @@ final class Applier {
     while (first < entries.size() && entries.get(first).getType() != Entry.Type.RESTORE) {
       first++;
     }
-    applyNow(entries, first);
-  }
-
-  /**
-   * @param first the position of the first part of a restore; the size of the list if it has none
-   */
-  private void applyNow(List<Entry> entries, int first) {
-    int applied = first == 0 ? 0 : applyUpToPart(entries.subList(0, first));
-    if (applied < first && !guard.hasEnded()) {
-      waiting.addFirst(() -> applyNow(entries.subList(applied, entries.size()), first - applied));
-    } else if (first < entries.size() && !guard.hasEnded()) {
+    if (first > 0) {
+      applyUpToPart(entries.subList(0, first));
+    }
+    if (first < entries.size() && !guard.hasEnded()) {
       applyPart(entries.get(first), entries.subList(first + 1, entries.size()));
     }
   }
@@ -238,18 +200,15 @@ final class Applier {
     parts.accept(entry);
   }
 
-  /** Applies entries that are not parts of a restore, and returns how many it has applied. */
-  private int applyUpToPart(List<Entry> entries) {
-    List<byte[]> results =
-        onRaftLoop.getAsBoolean() ? resultsWithinSlice(entries) : resultsOfOneCall(entries);
+  /** Applies entries that are not parts of a restore. */
+  private void applyUpToPart(List<Entry> entries) {
+    List<byte[]> results = resultsOfOneCall(entries);
     if (!results.isEmpty()) {
-      Batch batch = new Batch(entries.subList(0, results.size()), results);
-      noteLast(batch.entries());
-      done.accept(batch);
+      noteLast(entries);
+      done.accept(new Batch(entries, results));
       resumeViews(); // the restore is complete, or a new leader has not continued it
     }
     serveReads();
-    return results.size();
   }
 
   /**
@@ -276,7 +235,7 @@ final class Applier {
   }
 
   private void endPart(MachineRestore state, boolean more) {
-    loop.executeBlocking(
+    loop.execute(
         () -> {
           Entry kept = part;
           if (kept == null) {
@@ -359,7 +318,7 @@ final class Applier {
    * @param then is called on the apply loop if there was no error
    */
   void restore(LogStart at, @Nullable Entry configuration, MachineRestore state, Runnable then) {
-    inOrderBlocking(
+    inOrder(
         () -> {
           if (restoreNow(() -> cursor.restore(at.index(), at.term(), state), state)) {
             this.lastApplied = at;
@@ -399,14 +358,9 @@ final class Applier {
   private void serveReads() {
     while (!guard.hasEnded()
         && !reads.isEmpty()
-        && reads.element().index() <= lastApplied.index()
-        && !mustPause(queryTime)) {
+        && reads.element().index() <= lastApplied.index()) {
       Read read = reads.remove();
-      long start = loop.now();
       guard.inspect(Kind.QUERY, read.query()::run, read.failed());
-      if (onRaftLoop.getAsBoolean()) {
-        queryTime.use(loop.now() - start);
-      }
     }
     if (guard.hasEnded()) {
       reads.clear();
@@ -417,22 +371,6 @@ final class Applier {
   void stop() {
     guard.end();
     loop.execute(this::serveReads);
-  }
-
-  /** Applies entries until the time slice is used up. Returns the results of the applied ones. */
-  private List<byte[]> resultsWithinSlice(List<Entry> entries) {
-    List<byte[]> results = new ArrayList<>();
-    long start = loop.now();
-    while (results.size() < entries.size() && !commandTime.isUsedUp() && !guard.hasEnded()) {
-      int from = results.size();
-      int count = Math.min(entries.size() - from, batchLimit.entries());
-      addResults(entries.subList(from, from + count), results);
-      long end = loop.now();
-      batchLimit.measured(count, end - start);
-      commandTime.use(end - start);
-      start = end; // Reading the clock again can cost as much as a small command.
-    }
-    return results;
   }
 
   /** Applies all entries in one call, and adapts the {@link MergeLimit} to its time. */

@@ -3,9 +3,9 @@ package io.raftlessons.replication;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses how many waiting entries a state machine on its own thread gets in one call. A large call
- * saves the machine's fixed cost, such as a transaction, but answers no caller before its end. So
- * the limit follows the measured time of the calls, like the {@link BatchLimit} of the direct mode.
+ * Chooses how many waiting entries a state machine gets in one call. A large call saves the
+ * machine's fixed cost, such as a transaction, but answers no caller before its end. So the limit
+ * follows the measured time of the calls.
  *
  * <p>The fixed cost may exceed the target, and smaller calls would then only waste time. Two calls
  * of different sizes tell that cost from the cost of the commands.

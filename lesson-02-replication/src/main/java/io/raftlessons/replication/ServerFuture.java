@@ -145,8 +145,9 @@ public class ServerFuture<T extends @Nullable Object> extends CompletableFuture<
     }
     if (!isDone() && onOwnLoop.getAsBoolean()) {
       throw new IllegalStateException(
-          "the state machine, a query, a store, an observer of steps or a callback in direct mode waits for a future of its own server,"
-              + " which cannot complete before this code returns. Wait on another thread");
+          "the state machine, a query, a store or an observer of steps waits for a future of its"
+              + " own server, which cannot complete before this code returns. Wait on another"
+              + " thread");
     }
     if (!isDone()) {
       OwnThreads.beforeWait(mayNeedOtherFutures ? null : callbacks);

@@ -54,8 +54,7 @@ public interface StateMachine {
    *
    * <p>Commands that have waited for a busy machine arrive together, so the batches differ between
    * servers. Once the server has measured calls of different sizes, it keeps a call to about one
-   * election timeout. Until then, as in the replay after a start, a call can take longer. In the
-   * direct mode, only a {@link BatchingStateMachine} gets several commands in a call.
+   * election timeout. Until then, as in the replay after a start, a call can take longer.
    *
    * <p>A command is <em>invalid</em> if this version understands it, and every version refuses it.
    * Return a result that says so. A command is <em>unknown</em> if this version cannot tell what it

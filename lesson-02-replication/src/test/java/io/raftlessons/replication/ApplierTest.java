@@ -30,8 +30,6 @@ class ApplierTest {
   private final Applier applier =
       new Applier(
           loop,
-          () -> false,
-          1,
           SECOND,
           new MachineCursor(new EchoMachine()),
           new MachineGuard(loop::now, failures::add),

@@ -76,8 +76,6 @@ public final class RaftBuilder {
   /** The address at which the others reach this server; "" for the one at which it listens. */
   private String advertisedAddress = "";
 
-  private boolean direct;
-
   /** The start id that {@link #repeatRecovery} has named; null without that call. */
   private @Nullable Long repeatAfterStart;
 
@@ -180,19 +178,6 @@ public final class RaftBuilder {
    */
   public RaftBuilder bootstrap(Configuration configuration) {
     first = address -> configuration;
-    return this;
-  }
-
-  /**
-   * Runs the state machine, callbacks and observers on the raft loop. They must never block. {@link
-   * RealHost#direct} has the rules and the limit.
-   *
-   * @deprecated Omit this call. The default threads are about as fast, and a slow state machine
-   *     does not cost them the leadership.
-   */
-  @Deprecated(since = "0.7")
-  public RaftBuilder direct() {
-    direct = true;
     return this;
   }
 
@@ -465,7 +450,6 @@ public final class RaftBuilder {
     }
   }
 
-  @SuppressWarnings("deprecation") // The direct mode must keep working.
   private Raft open(
       Storage storage, StateMachine machine, Preparation preparation, OwnedResources owned)
       throws IOException {
@@ -476,7 +460,7 @@ public final class RaftBuilder {
     Stores stores = storage.open(owned);
     String address = start(transport); // first, so that no group begins with an unusable address
     preparation.of(stores, address);
-    RealHost host = direct ? RealHost.direct(id, transport) : new RealHost(id, transport);
+    RealHost host = new RealHost(id, transport);
     owned.add(host::close);
     RaftWiring wiring = new RaftWiring(setup, stores, hostWrapper.apply(host));
     Raft raft = wiring.start(machine);

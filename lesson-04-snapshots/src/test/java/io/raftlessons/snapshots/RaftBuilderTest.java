@@ -36,7 +36,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
-@SuppressWarnings("deprecation") // The direct mode must keep working.
 class RaftBuilderTest {
   private static final Duration SOON = Duration.ofSeconds(20);
   private static final byte[] COMMAND = new byte[0];
@@ -91,17 +90,16 @@ class RaftBuilderTest {
     assertThat(raft.apply(COMMAND)).succeedsWithin(SOON);
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void closeFreesPortAndDirectoryAndTheNextServerKeepsTheState(boolean direct) throws IOException {
+  @Test
+  void closeFreesPortAndDirectoryAndTheNextServerKeepsTheState() throws IOException {
     RaftBuilder builder = builder("a").listen(freeAddress()).bootstrap();
     for (int starts = 1; starts <= 2; starts++) {
       Count machine = new Count();
-      try (Raft raft = (direct ? builder.direct() : builder).open(directory, machine)) {
+      try (Raft raft = builder.open(directory, machine)) {
         applyAsLeader(raft);
         assertThat(raft.read(() -> machine.count).join()).isEqualTo(starts);
         String thread = raft.read(() -> Thread.currentThread().getName()).join();
-        assertThat(thread).isEqualTo(direct ? "network-built-a" : "built-a-apply");
+        assertThat(thread).isEqualTo("built-a-apply");
       }
     }
   }
@@ -170,14 +168,13 @@ class RaftBuilderTest {
   }
 
   @Test
-  void serverInDirectModeJoinsAGroupAndRestoresItsSnapshot() throws IOException {
+  void serverJoinsAGroupAndRestoresItsSnapshot() throws IOException {
     SnapshotConfig noTrailing = new SnapshotConfig(1000, SOON, 0, 1024, 1 << 20);
     RaftBuilder first =
         Raft.builder(Raft.Setup.reference(RaftConfig.defaults("built-a"), noTrailing));
     String address = freeAddress();
     Count machine = new Count();
-    try (Raft joining =
-            builder("b").listen(address).direct().open(directory.resolve("b"), machine);
+    try (Raft joining = builder("b").listen(address).open(directory.resolve("b"), machine);
         Raft leader =
             first.listen(freeAddress()).bootstrap().open(directory.resolve("a"), new Count())) {
       applyAsLeader(leader);
@@ -224,8 +221,8 @@ class RaftBuilderTest {
   }
 
   @Test
-  void callbackInDirectModeCanShutItsServerDown() throws IOException {
-    RaftBuilder builder = builder("a").listen(freeAddress()).bootstrap().direct();
+  void callbackCanShutItsServerDown() throws IOException {
+    RaftBuilder builder = builder("a").listen(freeAddress()).bootstrap();
     Raft raft = builder.open(directory, new Count());
     applyAsLeader(raft);
     CompletableFuture<CompletableFuture<?>> ended = new CompletableFuture<>();

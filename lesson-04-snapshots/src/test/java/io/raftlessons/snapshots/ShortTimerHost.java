@@ -34,11 +34,6 @@ record ShortTimerHost(Host host, Duration delay) implements Host {
     }
 
     @Override
-    public void executeBlocking(Runnable task) {
-      loop.executeBlocking(task);
-    }
-
-    @Override
     public boolean inLoop() {
       return loop.inLoop();
     }
@@ -77,11 +72,6 @@ record ShortTimerHost(Host host, Duration delay) implements Host {
   @Override
   public Executor callbacks() {
     return host.callbacks();
-  }
-
-  @Override
-  public void limitCallbacks(long nanos) {
-    host.limitCallbacks(nanos);
   }
 
   @Override

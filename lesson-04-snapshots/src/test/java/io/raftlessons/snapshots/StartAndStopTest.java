@@ -32,7 +32,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The number of processors decides which loops share a thread, so each needs a JVM of its own. */
 @Tag("slow")
 @Tag("release")
-@SuppressWarnings("deprecation") // The direct mode must keep working.
 class StartAndStopTest {
   private static final int STARTS = 24;
 
@@ -58,7 +57,7 @@ class StartAndStopTest {
     }
   }
 
-  /** Starts and stops lone voters with each transport, in both modes. */
+  /** Starts and stops lone voters with each transport. */
   static final class Child {
     private Child() {}
 
@@ -69,8 +68,7 @@ class StartAndStopTest {
                 ? new GrpcTransport(GrpcOptions.builder("a", 0).build())
                 : new TcpTransport(TcpOptions.builder("a", 0).build());
         try (transport;
-            RealHost host =
-                i % 3 == 0 ? RealHost.direct("a", transport) : new RealHost("a", transport);
+            RealHost host = new RealHost("a", transport);
             Raft raft = loneVoter(host)) {
           // Like a node of the cluster, the raft loop changes the peers while the transport starts.
           changePeersUntilStarted(host, transport);

@@ -25,15 +25,6 @@ public final class CallbackBatch implements Runnable {
     return Math.min(next.get(), callbacks.size());
   }
 
-  /** Runs the next callback, if there is one. Returns whether more callbacks are left. */
-  boolean runNext() {
-    int i = next.getAndIncrement();
-    if (i < callbacks.size()) {
-      callbacks.get(i).run();
-    }
-    return i + 1 < callbacks.size();
-  }
-
   @Override
   public void run() {
     for (int i = next.getAndIncrement(); i < callbacks.size(); i = next.getAndIncrement()) {

@@ -21,14 +21,6 @@ public interface EventLoop {
   void execute(Runnable task);
 
   /**
-   * Runs a task that may block for long, in the same order as {@link #execute}. A loop that shares
-   * its thread with the raft loop may run the task on another thread.
-   */
-  default void executeBlocking(Runnable task) {
-    execute(task);
-  }
-
-  /**
    * Runs a task that may never return, in the same order as {@link #execute}. Closing the loop does
    * not wait for such a task, so the task must use nothing that is closed after the loop.
    */

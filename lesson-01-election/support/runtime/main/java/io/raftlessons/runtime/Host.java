@@ -35,7 +35,7 @@ public interface Host {
    * Returns the executor for callbacks of futures that users received. While the server runs, a
    * callback never runs inside the task that posts it. A callback may wait for another future of
    * the same server only if the executor can run other callbacks meanwhile, as the one of {@link
-   * RealHost} can unless it is {@link RealHost#direct}.
+   * RealHost} can.
    */
   Executor callbacks();
 
@@ -46,12 +46,6 @@ public interface Host {
   default Executor observerCallbacks() {
     return callbacks();
   }
-
-  /**
-   * Sets how long callbacks may hold the raft loop before it handles messages and timers again. A
-   * host whose callbacks do not run on the raft loop ignores the limit.
-   */
-  default void limitCallbacks(long nanos) {}
 
   /**
    * Called on the raft loop when a server of this host has stopped by itself. By default, the host

@@ -21,8 +21,7 @@ import org.slf4j.LoggerFactory;
  * NetworkTransport}, so its tasks must not block. Callbacks run one at a time, in the order in
  * which they were posted. If one of them sleeps, waits for a lock or a future, or runs for a
  * second, the following ones run on another thread. A shorter wait for a socket delays the
- * following callbacks, including the calls of observers. All threads are daemons. A host in the
- * {@linkplain #direct direct mode} uses fewer threads.
+ * following callbacks, including the calls of observers. All threads are daemons.
  *
  * <p>{@link #close} ends the loops and the callbacks, which this host created. The caller owns the
  * transport and the disk, and closes the transport before or after the host.
@@ -40,11 +39,7 @@ public final class RealHost implements Host, AutoCloseable {
   private final @Nullable Disk disk;
 
   private final RandomGenerator random;
-  private final CallbackThreads callbackThreads;
-
-  /** The callback threads, or in the direct mode the raft loop. */
-  private final Executor callbacks;
-
+  private final CallbackThreads callbacks;
   private final Map<String, EventLoop> loops = new TreeMap<>();
 
   /** Closes each loop. */
@@ -59,7 +54,7 @@ public final class RealHost implements Host, AutoCloseable {
 
   /** Creates a host without a disk, for a server whose stores are already open. */
   public RealHost(String name, Transport transport) {
-    this(new SecureRandom().nextLong(), name, transport, null, false);
+    this(new SecureRandom().nextLong(), name, transport, null);
   }
 
   /**
@@ -68,60 +63,15 @@ public final class RealHost implements Host, AutoCloseable {
    * @param name the beginning of the names of its threads
    */
   public RealHost(String name, Transport transport, Disk disk, long seed) {
-    this(seed, name, transport, disk, false);
+    this(seed, name, transport, disk);
   }
 
-  private RealHost(
-      long seed, String name, Transport transport, @Nullable Disk disk, boolean direct) {
+  private RealHost(long seed, String name, Transport transport, @Nullable Disk disk) {
     this.name = name;
     this.transport = transport;
     this.disk = disk;
     random = new SplittableRandom(seed);
-    callbackThreads = new CallbackThreads(name + "-callbacks");
-    if (direct) {
-      EventLoop raft = new WatchedLoop(startOnTransport("raft"), startThread("watch"));
-      loops.put("raft", raft);
-      loops.put("apply", new DirectApplyLoop(raft, startThread("apply")));
-      callbacks = new DirectCallbacks(raft, callbackThreads);
-    } else {
-      callbacks = callbackThreads;
-    }
-  }
-
-  /**
-   * Creates a host in the direct mode, for a server whose stores are already open. The state
-   * machine, queries, callbacks and observers run on the raft loop, and that loop uses the thread
-   * of the transport if the transport has one. A command then wakes no other thread than the one
-   * that writes the log.
-   *
-   * <p><b>This code must never block or compute for long</b>, because the server sends no
-   * heartbeats meanwhile, and a leader loses its leadership. If a task holds the loop for more than
-   * 200 ms, the host logs its stack, at most once a minute.
-   *
-   * <ul>
-   *   <li>Commands, queries and callbacks each pause for messages and timers after about a
-   *       twentieth of the election timeout, but only between two calls. So a plain state machine
-   *       gets one command in each call.
-   *   <li>A {@code BatchingStateMachine} can lose the leadership when its commands become slower.
-   *       After many quick commands, it gets up to 1,024 in one call. If these take 1 ms each, the
-   *       server sends no heartbeat for a second.
-   *   <li>Callbacks run in order, between the steps of the server. They may call the server, also
-   *       {@code shutdown}, and they may close this host.
-   *   <li>{@code join} and {@code get} on an incomplete future of the server throw an {@link
-   *       IllegalStateException}, and so does {@code Raft.close}. The host cannot refuse other
-   *       waits: a wait for {@link CompletableFuture#allOf} never ends.
-   *   <li>Snapshots are written and restored on other threads, so they may be large. Commands and
-   *       queries that have waited for a restore run on another thread too. The state machine still
-   *       runs on one thread at a time, but data that it shares with callbacks must be thread-safe.
-   * </ul>
-   *
-   * @param name the beginning of the names of its threads
-   * @deprecated Use {@link #RealHost(String, Transport)}. Its threads are about as fast, and a slow
-   *     state machine does not cost them the leadership.
-   */
-  @Deprecated(since = "0.7")
-  public static RealHost direct(String name, Transport transport) {
-    return new RealHost(new SecureRandom().nextLong(), name, transport, null, true);
+    callbacks = new CallbackThreads(name + "-callbacks");
   }
 
   /** {@inheritDoc} After {@link #close} a new loop drops all tasks. */
@@ -245,13 +195,6 @@ public final class RealHost implements Host, AutoCloseable {
     return callbacks;
   }
 
-  @Override
-  public void limitCallbacks(long nanos) {
-    if (callbacks instanceof DirectCallbacks direct) {
-      direct.limit(nanos);
-    }
-  }
-
   /** Drops the task, because the loops of this host report their end. */
   @Override
   public void scheduleWatchdog(long delayNanos, Runnable task) {}
@@ -270,7 +213,7 @@ public final class RealHost implements Host, AutoCloseable {
     }
     all.forEach(Runnable::run);
     try {
-      if (!callbackThreads.close(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS)) {
+      if (!callbacks.close(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS)) {
         LOG.warn("host {}: a callback is still running", name);
       }
     } catch (InterruptedException e) {

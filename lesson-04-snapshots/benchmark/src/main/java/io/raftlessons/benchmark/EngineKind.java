@@ -14,7 +14,6 @@ import java.util.Locale;
 enum EngineKind {
   GRPC("gRPC"),
   TCP("TCP"),
-  DIRECT("TCP direct"),
   GRPC_FOLLOWER("gRPC follower"),
   TCP_FOLLOWER("TCP follower"),
   JRAFT("SOFAJRaft"),
@@ -52,7 +51,6 @@ enum EngineKind {
     return switch (this) {
       case GRPC -> LessonsEngine.overGrpc(config, register);
       case TCP -> LessonsEngine.overTcp(config, register);
-      case DIRECT -> LessonsEngine.direct(config, register);
       case GRPC_FOLLOWER -> LessonsEngine.overGrpc(config, register).withSubmit();
       case TCP_FOLLOWER -> LessonsEngine.overTcp(config, register).withSubmit();
       case JRAFT -> JraftEngine.start(config, register);

@@ -88,7 +88,6 @@ final class ResultTable {
     rows.addAll(ratioRows(EngineKind::isOurs, "best peer", EngineKind::isPeer));
     rows.addAll(ratioRows(EngineKind::isOurs, "limit", EngineKind.LIMIT::equals));
     rows.addAll(ratioRows(EngineKind.TCP::equals, "gRPC", EngineKind.GRPC::equals));
-    rows.addAll(ratioRows(EngineKind.DIRECT::equals, "TCP", EngineKind.TCP::equals));
     rows.addAll(ratioRows(EngineKind.GRPC_FOLLOWER::equals, "gRPC", EngineKind.GRPC::equals));
     rows.addAll(ratioRows(EngineKind.TCP_FOLLOWER::equals, "TCP", EngineKind.TCP::equals));
     return table("ratio of the rates", perColumn(Column::title), rows);

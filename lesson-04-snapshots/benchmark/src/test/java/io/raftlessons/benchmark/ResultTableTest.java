@@ -1,6 +1,5 @@
 package io.raftlessons.benchmark;
 
-import static io.raftlessons.benchmark.EngineKind.DIRECT;
 import static io.raftlessons.benchmark.EngineKind.GRPC;
 import static io.raftlessons.benchmark.EngineKind.JRAFT;
 import static io.raftlessons.benchmark.EngineKind.LIMIT;
@@ -40,32 +39,30 @@ class ResultTableTest {
     add(JRAFT, LARGE, 100);
     add(MICRORAFT, SMALL, 3000);
     add(MICRORAFT, LARGE, 500);
-    add(DIRECT, SMALL, 6000);
-    add(DIRECT, LARGE, 400);
+    add(TCP, SMALL, 6000);
+    add(TCP, LARGE, 400);
     assertThat(table.toMarkdown())
         .isEqualTo(
             """
             | 1,000 commands per second | 256 B x 16 | 4 KiB x 1024 |
             |---|--:|--:|
-            | TCP direct | 6.0 | 0.40 |
+            | TCP | 6.0 | 0.40 |
             | SOFAJRaft | 4.0 | 0.10 |
             | MicroRaft | 3.0 | 0.50 |
             | limit | 8.0 | 1.0 |
 
             | ratio of the rates | 256 B x 16 | 4 KiB x 1024 |
             |---|--:|--:|
-            | TCP direct / best peer | 1.5 | 0.80 |
-            | TCP direct / limit | 0.75 | 0.40 |
+            | TCP / best peer | 1.5 | 0.80 |
+            | TCP / limit | 0.75 | 0.40 |
             """);
   }
 
   @Test
   void ratiosAreFormedWithinEachRound() {
     add(GRPC, SMALL, 50, 100, 150);
-    add(TCP, SMALL, 100, 200, 300);
-    add(DIRECT, SMALL, 300, 100, 450);
-    assertThat(table.toMarkdown())
-        .endsWith("| TCP / gRPC | 2.0 |\n| TCP direct / TCP | 1.5 (0.50-3.0) |\n");
+    add(TCP, SMALL, 150, 50, 225);
+    assertThat(table.toMarkdown()).endsWith("| TCP / gRPC | 1.5 (0.50-3.0) |\n");
   }
 
   @Test

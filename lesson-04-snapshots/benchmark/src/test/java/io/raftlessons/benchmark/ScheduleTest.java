@@ -23,13 +23,13 @@ class ScheduleTest {
   }
 
   @Test
-  void defaultRunTakesLessThan50MinutesIfEachWarmUpReachesItsLimit() {
+  void defaultRunTakesLessThan42MinutesIfEachWarmUpReachesItsLimit() {
     Schedule defaults = Schedule.of(new Options());
     double elapsed = 0;
     for (int start = 0; start < defaults.starts(); start++) {
       elapsed += defaults.fixedSeconds() + defaults.warmUpLimit(start, elapsed);
     }
-    assertThat(elapsed).isBetween(49 * 60.0, 50 * 60.0);
+    assertThat(elapsed).isBetween(41 * 60.0, 42 * 60.0);
   }
 
   @Test

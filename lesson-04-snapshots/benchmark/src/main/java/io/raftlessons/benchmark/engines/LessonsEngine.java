@@ -45,30 +45,20 @@ public final class LessonsEngine implements Engine {
         GrpcOptions.builder(name(config.id()), CLUSTER)
             .bind(ReplicaConfig.HOST, config.port())
             .build();
-    return start(config, register, new GrpcTransport(options), false);
+    return start(config, register, new GrpcTransport(options));
   }
 
   /** Starts a replica that uses {@link TcpTransport}. */
   public static LessonsEngine overTcp(ReplicaConfig config, Register register) throws IOException {
-    return start(config, register, tcp(config), false);
-  }
-
-  /** Starts a replica that uses {@link TcpTransport} and the direct mode. */
-  public static LessonsEngine direct(ReplicaConfig config, Register register) throws IOException {
-    return start(config, register, tcp(config), true);
-  }
-
-  private static TcpTransport tcp(ReplicaConfig config) {
-    return new TcpTransport(
+    TcpOptions options =
         TcpOptions.builder(name(config.id()), CLUSTER)
             .bind(ReplicaConfig.HOST, config.port())
-            .build());
+            .build();
+    return start(config, register, new TcpTransport(options));
   }
 
-  @SuppressWarnings("deprecation") // The benchmark compares the direct mode with its successor.
   private static LessonsEngine start(
-      ReplicaConfig config, Register register, NetworkTransport transport, boolean direct)
-      throws IOException {
+      ReplicaConfig config, Register register, NetworkTransport transport) throws IOException {
     List<String> voters = new ArrayList<>();
     for (int replica = 0; replica < config.ports().size(); replica++) {
       voters.add(name(replica));
@@ -80,9 +70,6 @@ public final class LessonsEngine implements Engine {
         Raft.builder(RaftConfig.builder(name(config.id())).cluster(CLUSTER).build())
             .transport(transport)
             .bootstrap(Configurations.ofVoters(voters));
-    if (direct) {
-      builder.direct();
-    }
     return new LessonsEngine(builder.open(config.directory(), new Machine(register)), false);
   }
 
