@@ -1,7 +1,6 @@
 package io.raftlessons.guards;
 
 import com.google.common.collect.Iterables;
-import io.raftlessons.runtime.Internal;
 import japicmp.cmp.ClassesComparator;
 import japicmp.cmp.JarArchiveComparator;
 import japicmp.cmp.JarArchiveComparatorOptions;
@@ -26,6 +25,7 @@ import java.util.jar.JarFile;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javassist.CtClass;
+import javassist.CtMethod;
 import javassist.Modifier;
 import javassist.NotFoundException;
 import javassist.bytecode.AttributeInfo;
@@ -33,16 +33,15 @@ import javassist.bytecode.MethodInfo;
 import javassist.bytecode.MethodParametersAttribute;
 
 /**
- * The public classes of the last release, and their comparison with the compiled classes by <a
+ * The promised classes of the last release, and their comparison with the compiled classes by <a
  * href="https://siom79.github.io/japicmp/">japicmp</a>.
  *
  * <p>{@code released/api-VERSION.jar} contains these classes without their code. {@link
- * ReleasedApiWriter} replaces that file only by one that includes it, so the file stands for all
- * releases.
+ * ReleasedApiWriter} writes that file.
  */
 final class ReleasedApi {
   static final String ROOT = "io.raftlessons.";
-  private static final Path DIRECTORY =
+  static final Path DIRECTORY =
       Repository.root().resolve("lesson-05-cluster/src/test/resources/released");
 
   /** A new field of a message. Only generated classes implement the interface that shows it. */
@@ -56,11 +55,10 @@ final class ReleasedApi {
   private final JarArchiveComparator comparator;
   private final Path jar;
 
-  /** Prepares a comparison with this JVM's classes, before which the given jars take precedence. */
-  ReleasedApi(String... newerJars) throws IOException {
+  /** Prepares a comparison with this JVM's classes. */
+  ReleasedApi() throws IOException {
     jar = lastFile();
-    List<String> today = new ArrayList<>(List.of(newerJars));
-    today.addAll(List.of(System.getProperty("java.class.path").split(File.pathSeparator)));
+    List<String> today = List.of(System.getProperty("java.class.path").split(File.pathSeparator));
     options.setClassPathMode(ClassPathMode.TWO_SEPARATE_CLASSPATHS);
     options.setOldClassPath(Stream.concat(Stream.of(jar.toString()), today.stream()).toList());
     options.setNewClassPath(today);
@@ -111,7 +109,7 @@ final class ReleasedApi {
     for (JApiClass type : classes.getClasses()) {
       String name = type.getFullyQualifiedName().substring(ROOT.length());
       add(problems, name, type);
-      if (isInternal(type.getNewClass()) && !isInternal(type.getOldClass())) {
+      if (isInternal(type.getNewClass())) {
         problems.add(name + " DECLARED_INTERNAL");
       }
       add(problems, name, type.getSuperclass());
@@ -130,6 +128,9 @@ final class ReleasedApi {
         problems.add(name + " CASE_ADDED");
       }
       if (type.getOldClass().isPresent() && type.getNewClass().isPresent()) {
+        for (String method : lostInheritance(type.getOldClass().get(), type.getNewClass().get())) {
+          problems.add(name + "#" + method + " INHERITED_METHOD_REMOVED");
+        }
         List<String> components = components(type.getOldClass().get());
         if (!components.isEmpty() && !components.equals(components(type.getNewClass().get()))) {
           problems.add(name + " COMPONENTS_CHANGED from " + components);
@@ -139,8 +140,27 @@ final class ReleasedApi {
     return problems;
   }
 
+  /**
+   * Returns the names of the public methods that a class no longer inherits or declares. japicmp
+   * reports them only for the superclass, whose removal may be a deliberate break.
+   */
+  private static List<String> lostInheritance(CtClass released, CtClass today) {
+    List<String> present =
+        Stream.of(today.getMethods())
+            .filter(method -> Modifier.isPublic(method.getModifiers()))
+            .map(method -> method.getName() + method.getSignature())
+            .toList();
+    return Stream.of(released.getMethods())
+        .filter(method -> Modifier.isPublic(method.getModifiers()))
+        .filter(method -> method.getDeclaringClass() != released)
+        .filter(method -> !method.getDeclaringClass().isInterface())
+        .filter(method -> !present.contains(method.getName() + method.getSignature()))
+        .map(CtMethod::getName)
+        .toList();
+  }
+
   private static boolean isInternal(Optional<CtClass> type) {
-    return type.isPresent() && type.get().hasAnnotation(Internal.class);
+    return type.isPresent() && PromisedTypes.isInternal(type.get());
   }
 
   private static void add(List<String> problems, String name, JApiCompatibility part) {

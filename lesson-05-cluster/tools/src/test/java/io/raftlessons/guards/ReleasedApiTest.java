@@ -1,25 +1,23 @@
 package io.raftlessons.guards;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.raftlessons.runtime.Internal;
 import io.raftlessons.runtime.Transport;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
-import java.util.Set;
 import javassist.ClassPool;
 import javassist.CtClass;
 import javassist.CtField;
 import javassist.CtNewMethod;
-import javassist.Modifier;
-import javassist.bytecode.AnnotationsAttribute;
 import javassist.bytecode.MethodInfo;
 import javassist.bytecode.MethodParametersAttribute;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that programs that were written against a release still compile and run.
+ * Checks that programs that were written against the user docs of the last release still compile
+ * and run.
  *
  * <p>{@code docs/contributing.md} says how to add a release.
  */
@@ -32,13 +30,33 @@ class ReleasedApiTest {
 
   @Test
   void programsWrittenForAReleaseStillWork() throws Exception {
-    assertThat(api.problems(api.names()))
+    assertThat(DeliberateBreaks.read().without(api.problems(api.names())))
         .as(
             """
-            Programs that were written against a release no longer work. Keep the old \
-            signature beside the new one, add no component to a record, \
-            and give a new method of an interface a default body.""")
+            Programs that follow the docs of the last release no longer work. Keep the old \
+            signature beside the new one, add no component to a record, and give a new method \
+            of an interface a default body. If users gain from the break, record it in %s.""",
+            DeliberateBreaks.FILE)
         .isEmpty();
+  }
+
+  @Test
+  void everyDeliberateBreakHasItsStepInTheChangelog() throws Exception {
+    String changelog = Files.readString(Repository.root().resolve("docs/changelog.md"));
+    assertThat(DeliberateBreaks.read().withoutStepIn(changelog))
+        .as("The changelog lacks the words that %s quotes for these breaks", DeliberateBreaks.FILE)
+        .isEmpty();
+  }
+
+  @Test
+  void deliberateBreakCoversOnlyItsOwnNameAndNeedsAStep() {
+    var breaks = new DeliberateBreaks(List.of("a.Early", "> omit `run`", "a.B#run", "a.C"));
+    List<String> uncovered = List.of("a.B#runAll METHOD_REMOVED", "a.Cd CLASS_REMOVED");
+    List<String> covered = List.of("a.B#run METHOD_REMOVED", "a.C$D#e METHOD_REMOVED");
+    assertThat(breaks.without(uncovered)).isEqualTo(uncovered);
+    assertThat(breaks.without(covered)).isEmpty();
+    assertThat(breaks.withoutStepIn("Then omit\n`run`.")).containsExactly("a.Early");
+    assertThat(breaks.withoutStepIn("Nothing")).containsExactly("a.Early", "a.B#run", "a.C");
   }
 
   /** In a class that implements an interface, a nested type hides the user's type of that name. */
@@ -48,13 +66,10 @@ class ReleasedApiTest {
   }
 
   @Test
-  void simulatorsHelpersAndGeneratedClassesAreCompared() throws Exception {
+  void onlyTheTypesOfTheUserDocsAndOfTheirSignaturesAreCompared() throws Exception {
     assertThat(api.names())
-        .contains(
-            "sim.SimDisk",
-            "membership.sim.SimGroup",
-            "runtime.StoreLock$Query",
-            "wire.Entry$Builder");
+        .contains("snapshots.Raft", "runtime.TcpOptions", "sim.SimDisk", "wire.Entry$Builder")
+        .doesNotContain("core.Driver", "sim.Check", "membership.sim.SimGroup");
   }
 
   @Test
@@ -72,17 +87,15 @@ class ReleasedApiTest {
 
   @Test
   void fixtureSkipsAnInternalClassAndItsNestedClasses() throws Exception {
-    ClassPool pool = new ClassPool(true);
-    String outer = ReleasedApiTest.class.getName();
-    pool.get(outer).setModifiers(Modifier.PUBLIC);
-    List<String> names = List.of(Helper.Part.class.getName(), Helper.class.getName(), outer);
-    assertThat(ReleasedApiWriter.promised(pool, names)).containsOnlyKeys(outer);
+    CtClass outer = new ClassPool(true).get(ReleasedApiTest.class.getName());
+    assertThat(PromisedTypes.withNestedClasses(outer))
+        .extracting(CtClass::getName)
+        .containsExactly(outer.getName(), Pair.class.getName());
   }
 
   @Test
   void releasedClassThatIsDeclaredInternalIsReported() throws Exception {
     String name = "guards.ReleasedApiTest$Helper";
-    api.released(name).getClassFile().removeAttribute(AnnotationsAttribute.invisibleTag);
     assertThat(api.problems(List.of(name))).containsExactly(name + " DECLARED_INTERNAL");
   }
 
@@ -92,6 +105,14 @@ class ReleasedApiTest {
     raft.addMethod(CtNewMethod.make("public void removed() {}", raft));
     assertThat(api.problems(List.of("snapshots.Raft")))
         .containsExactly("snapshots.Raft#removed METHOD_REMOVED");
+  }
+
+  @Test
+  void removedMethodOfASuperclassIsReportedForItsSubclass() throws Exception {
+    CtClass parent = api.released("runtime.NetworkTransport");
+    parent.addMethod(CtNewMethod.make("public void removed() {}", parent));
+    assertThat(api.problems(List.of("runtime.TcpTransport")))
+        .contains("runtime.TcpTransport#removed INHERITED_METHOD_REMOVED");
   }
 
   @Test
@@ -127,13 +148,6 @@ class ReleasedApiTest {
         new MethodParametersAttribute(constructor.getConstPool(), components, new int[2]));
     assertThat(api.problems(List.of(name)))
         .containsExactly(name + " COMPONENTS_CHANGED from [right, left]");
-  }
-
-  @Test
-  void fixtureIsNotReplacedByOneThatLacksAClass() {
-    assertThatIOException()
-        .isThrownBy(() -> ReleasedApiWriter.requireLastApi(ReleasedApi.lastFile(), Set.of()))
-        .withMessageContaining("snapshots.Raft CLASS_REMOVED");
   }
 
   @Test
