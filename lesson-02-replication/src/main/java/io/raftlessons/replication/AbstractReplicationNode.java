@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -16,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The calls that every server with a replicated log offers. The servers of lessons 2, 3 and 4
- * extend this class. All methods are thread-safe. Futures complete on the host's callbacks
- * executor.
+ * extend this class. It passes each call to the {@code Replica} that runs the server. All methods
+ * are thread-safe. Futures complete on the host's callbacks executor.
  *
  * <p>Cancelling a future, or completing it with {@link CompletableFuture#orTimeout}, ends only the
  * wait. A command, a change, a transfer, a restore or a shutdown goes on, and may take effect.
@@ -28,11 +27,6 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract class AbstractReplicationNode {
   private final Replica replica;
-
-  /** Creates the replica itself. */
-  AbstractReplicationNode() {
-    replica = (Replica) this;
-  }
 
   /**
    * @param replica carries out the calls. The subclass starts it when the constructors have ended
@@ -52,7 +46,7 @@ public abstract class AbstractReplicationNode {
    *     effect, or have done so; after all others it never does
    */
   public CompletableFuture<Applied> apply(byte[] command) {
-    return propose(Entry.Type.COMMAND, ByteString.copyFrom(command));
+    return replica.propose(Entry.Type.COMMAND, ByteString.copyFrom(command));
   }
 
   /**
@@ -81,12 +75,11 @@ public abstract class AbstractReplicationNode {
    */
   public CompletableFuture<Applied> applyLog(
       byte[] data, byte[] extensions, Duration enqueueTimeout) {
-    return replica.calls.propose(
-        replica.proposals.call(
-            Entry.Type.COMMAND,
-            ByteString.copyFrom(data),
-            ByteString.copyFrom(extensions),
-            enqueueTimeout));
+    return replica.propose(
+        Entry.Type.COMMAND,
+        ByteString.copyFrom(data),
+        ByteString.copyFrom(extensions),
+        enqueueTimeout);
   }
 
   /**
@@ -94,11 +87,7 @@ public abstract class AbstractReplicationNode {
    * earlier calls of {@code apply} that it has accepted. Fails like {@link #apply(byte[])}.
    */
   public CompletableFuture<Applied> barrier() {
-    return propose(Entry.Type.BARRIER, ByteString.EMPTY);
-  }
-
-  private CompletableFuture<Applied> propose(Entry.Type type, ByteString data) {
-    return replica.calls.propose(replica.proposals.call(type, data, ByteString.EMPTY));
+    return replica.propose(Entry.Type.BARRIER, ByteString.EMPTY);
   }
 
   /**
@@ -106,9 +95,7 @@ public abstract class AbstractReplicationNode {
    * Duration)}.
    */
   public CompletableFuture<Applied> barrier(Duration enqueueTimeout) {
-    return replica.calls.propose(
-        replica.proposals.call(
-            Entry.Type.BARRIER, ByteString.EMPTY, ByteString.EMPTY, enqueueTimeout));
+    return replica.propose(Entry.Type.BARRIER, ByteString.EMPTY, ByteString.EMPTY, enqueueTimeout);
   }
 
   /**
@@ -120,7 +107,7 @@ public abstract class AbstractReplicationNode {
    * @return a future that fails with a {@link RaftException}
    */
   public CompletableFuture<@Nullable Void> verifyLeader() {
-    return replica.reads.verify(replica.setup.reads()::read);
+    return replica.verifyLeader();
   }
 
   /**
@@ -132,7 +119,7 @@ public abstract class AbstractReplicationNode {
    * @return a future that fails with a {@link RaftException}. A failed call has no effect
    */
   public CompletableFuture<Long> readIndex() {
-    return replica.reads.index(replica.setup.reads()::read);
+    return replica.readIndex(replica.linearizableRead());
   }
 
   /**
@@ -144,7 +131,7 @@ public abstract class AbstractReplicationNode {
    *     exception that the query threw
    */
   public <T extends @Nullable Object> CompletableFuture<T> read(Supplier<T> query) {
-    return replica.reads.query(replica.setup.reads()::read, query);
+    return replica.read(replica.linearizableRead(), query);
   }
 
   /**
@@ -160,7 +147,7 @@ public abstract class AbstractReplicationNode {
 
   /** Returns this server's id. */
   public String id() {
-    return replica.setup.config().localId();
+    return replica.id();
   }
 
   /**
@@ -174,17 +161,17 @@ public abstract class AbstractReplicationNode {
 
   /** Returns the id of the leader, if it is known. */
   public Optional<String> leader() {
-    return replica.standing.leader();
+    return replica.standing().leader();
   }
 
   /** Returns the role, the term and the leader at one moment. */
   public Standing.Status status() {
-    return replica.standing.status();
+    return replica.standing().status();
   }
 
   /** Returns the reason why the server stopped by itself; empty if it did not. */
   public Optional<Throwable> failure() {
-    return replica.standing.failure();
+    return replica.standing().failure();
   }
 
   /**
@@ -193,7 +180,7 @@ public abstract class AbstractReplicationNode {
    * that failure.
    */
   public void observe(Consumer<Standing.Status> observer) {
-    replica.standing.observe(observer);
+    replica.observe(observer);
   }
 
   /**
@@ -201,13 +188,7 @@ public abstract class AbstractReplicationNode {
    * is the leader, and empty if it has not heard from a leader since its start.
    */
   public Optional<Duration> lastContact() {
-    if (state() == Role.LEADER) {
-      return Optional.of(Duration.ZERO);
-    }
-    OptionalLong heardAt = replica.published.leaderHeardAt();
-    return heardAt.isEmpty()
-        ? Optional.empty()
-        : Optional.of(Duration.ofNanos(Math.max(0, replica.raft.now() - heardAt.getAsLong())));
+    return replica.lastContact();
   }
 
   /**
@@ -217,7 +198,7 @@ public abstract class AbstractReplicationNode {
    * learned it from a leader or, as the leader, from its followers.
    */
   public Optional<Instant> logTime() {
-    return timeOf(replica.published.logTimeAhead());
+    return replica.logTime();
   }
 
   /**
@@ -225,13 +206,7 @@ public abstract class AbstractReplicationNode {
    * their jumps at once, also backwards. Empty while log time is unknown.
    */
   public Optional<Instant> quorumTime() {
-    return timeOf(replica.published.quorumTimeAhead());
-  }
-
-  private Optional<Instant> timeOf(OptionalLong ahead) {
-    return ahead.isEmpty()
-        ? Optional.empty()
-        : Optional.of(Instant.ofEpochMilli(ahead.getAsLong() + replica.raft.now() / 1_000_000));
+    return replica.quorumTime();
   }
 
   /**
@@ -239,7 +214,7 @@ public abstract class AbstractReplicationNode {
    * running. A value of several seconds means that the disk hangs.
    */
   public Duration pendingSync() {
-    return Duration.ofNanos(replica.driver.pendingSyncNanos());
+    return replica.pendingSync();
   }
 
   /**
@@ -249,7 +224,7 @@ public abstract class AbstractReplicationNode {
    * known.
    */
   public Replica.Indexes indexes() {
-    return replica.published.indexes();
+    return replica.indexes();
   }
 
   /** Returns statistics under HashiCorp's names, as far as the lesson has them, and others. */

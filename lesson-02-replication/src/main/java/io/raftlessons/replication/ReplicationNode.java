@@ -48,7 +48,7 @@ public final class ReplicationNode extends AbstractReplicationNode {
   private final Replica replica;
   private final int peers;
 
-  private ReplicationNode(Replica replica, int peers) {
+  ReplicationNode(Replica replica, int peers) {
     super(replica);
     this.replica = replica;
     this.peers = peers;

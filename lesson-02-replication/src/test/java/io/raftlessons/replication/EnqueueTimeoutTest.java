@@ -31,9 +31,9 @@ class EnqueueTimeoutTest {
 
   private final ManualHost host = new ManualHost(new SplittableRandom(1));
   private final List<String> applied = new ArrayList<>();
-  private final Replica replica = leader();
-  private final CompletableFuture<Applied> first = replica.apply(command('a'));
-  private final CompletableFuture<Applied> second = replica.apply(command('b'));
+  private final ReplicationNode node = leader();
+  private final CompletableFuture<Applied> first = node.apply(command('a'));
+  private final CompletableFuture<Applied> second = node.apply(command('b'));
 
   private static byte[] command(char name) {
     byte[] command = new byte[100];
@@ -49,7 +49,7 @@ class EnqueueTimeoutTest {
     }
   }
 
-  private Replica leader() {
+  private ReplicationNode leader() {
     RaftConfig config = RaftConfig.defaults("s1");
     ReplicationConfig bounds = new ReplicationConfig(MIB, 100, MIB, 300, 1000, MIB, MIB);
     Electorate alone = Electorate.fixed(List.of("s1"));
@@ -61,7 +61,7 @@ class EnqueueTimeoutTest {
     }
     Replication replication =
         ReplicationFixture.FACTORY.create(config, bounds, stored.log(), alone, Gate.OPEN, () -> 1);
-    Replica made =
+    Replica replica =
         new Replica(
             new Replica.Setup(
                 config,
@@ -75,7 +75,8 @@ class EnqueueTimeoutTest {
             stored,
             new Machine(),
             host);
-    made.start();
+    replica.start();
+    ReplicationNode made = new ReplicationNode(replica, 0);
     while (made.state() != Role.LEADER) {
       host.advance(1);
       host.settle();
@@ -90,10 +91,10 @@ class EnqueueTimeoutTest {
 
   @Test
   void waitingCommandIsAppendedWhenThereIsRoom() {
-    CompletableFuture<Applied> impatient = replica.apply(command('x'));
-    CompletableFuture<Applied> patient = replica.apply(command('c'), SECOND);
+    CompletableFuture<Applied> impatient = node.apply(command('x'));
+    CompletableFuture<Applied> patient = node.apply(command('c'), SECOND);
     runRaftLoopOnly();
-    assertThat(replica.indexes().lastLogIndex()).isEqualTo(3);
+    assertThat(node.indexes().lastLogIndex()).isEqualTo(3);
     host.settle();
     assertThat(outcome(first)).isEqualTo("2 ");
     assertThat(outcome(second)).isEqualTo("3 ");
@@ -104,7 +105,7 @@ class EnqueueTimeoutTest {
 
   @Test
   void commandThatWaitsTooLongIsNeverAppended() {
-    CompletableFuture<Applied> waiting = replica.apply(command('c'), Duration.ofMillis(100));
+    CompletableFuture<Applied> waiting = node.apply(command('c'), Duration.ofMillis(100));
     host.advance(99);
     host.loop("callbacks").run();
     assertThat(waiting).isNotDone();
@@ -118,7 +119,7 @@ class EnqueueTimeoutTest {
   @Test
   void commandWhoseTimeoutPassedDuringASuspensionIsNotAppended() {
     host.settle();
-    CompletableFuture<Applied> late = replica.apply(command('c'), Duration.ofNanos(1));
+    CompletableFuture<Applied> late = node.apply(command('c'), Duration.ofNanos(1));
     host.advance(1);
     host.settle();
     assertThat(outcome(late)).startsWith("EnqueueTimeout");
@@ -129,11 +130,11 @@ class EnqueueTimeoutTest {
   void waitingCommandsAreAppendedInOrder() {
     List<CompletableFuture<Applied>> waiting = new ArrayList<>();
     for (char name = 'c'; name <= 'h'; name++) {
-      waiting.add(replica.apply(command(name), Duration.ZERO));
+      waiting.add(node.apply(command(name), Duration.ZERO));
     }
-    CompletableFuture<Applied> barrier = replica.barrier(SECOND);
+    CompletableFuture<Applied> barrier = node.barrier(SECOND);
     runRaftLoopOnly();
-    CompletableFuture<Applied> small = replica.apply(new byte[0]);
+    CompletableFuture<Applied> small = node.apply(new byte[0]);
     host.settle();
     assertThat(outcome(small))
         .as("a later call cannot overtake the waiting ones")
@@ -146,7 +147,7 @@ class EnqueueTimeoutTest {
   @Test
   void timeoutDoesNotApplyAfterTheCommandWasAppended() {
     host.settle();
-    CompletableFuture<Applied> taken = replica.apply(command('c'), Duration.ofMillis(1));
+    CompletableFuture<Applied> taken = node.apply(command('c'), Duration.ofMillis(1));
     runRaftLoopOnly();
     host.advance(140);
     host.loop("callbacks").run();
@@ -158,18 +159,18 @@ class EnqueueTimeoutTest {
   /** The disk hangs, so the leader steps down. The waiting command certainly had no effect. */
   @Test
   void waitingCommandFailsWhenTheLeaderStepsDown() {
-    CompletableFuture<Applied> waiting = replica.apply(command('c'), Duration.ZERO);
+    CompletableFuture<Applied> waiting = node.apply(command('c'), Duration.ZERO);
     host.advance(3100);
     host.loop("callbacks").run();
-    assertThat(replica.state()).isNotEqualTo(Role.LEADER);
+    assertThat(node.state()).isNotEqualTo(Role.LEADER);
     assertThat(outcome(waiting)).startsWith("NotLeader");
   }
 
   @Test
   void waitingCommandFailsWhenTheServerStops() {
-    CompletableFuture<Applied> waiting = replica.apply(command('c'), Duration.ZERO);
+    CompletableFuture<Applied> waiting = node.apply(command('c'), Duration.ZERO);
     runRaftLoopOnly();
-    replica.shutdown();
+    node.shutdown();
     host.settle();
     assertThat(outcome(waiting)).startsWith("Shutdown");
   }
@@ -177,8 +178,8 @@ class EnqueueTimeoutTest {
   @Test
   void extensionsReachTheMachineAndCountAsBytes() {
     host.settle();
-    CompletableFuture<Applied> call = replica.applyLog(command('c'), new byte[7], SECOND);
-    CompletableFuture<Applied> large = replica.applyLog(new byte[900], new byte[101], SECOND);
+    CompletableFuture<Applied> call = node.applyLog(command('c'), new byte[7], SECOND);
+    CompletableFuture<Applied> large = node.applyLog(new byte[900], new byte[101], SECOND);
     host.settle();
     assertThat(outcome(call)).isEqualTo("4 ");
     assertThat(applied).endsWith("c7");
@@ -187,7 +188,7 @@ class EnqueueTimeoutTest {
 
   @Test
   void negativeTimeoutIsRefused() {
-    assertThatThrownBy(() -> replica.apply(command('c'), Duration.ofNanos(-1)))
+    assertThatThrownBy(() -> node.apply(command('c'), Duration.ofNanos(-1)))
         .isInstanceOf(IllegalArgumentException.class);
   }
 }

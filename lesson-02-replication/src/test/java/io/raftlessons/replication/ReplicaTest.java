@@ -65,6 +65,7 @@ class ReplicaTest {
   private final List<String> stops = new ArrayList<>();
   private String described = "";
   private final Replica replica = replica();
+  private final ReplicationNode node = new ReplicationNode(replica, 0);
 
   private Replica replica() {
     RaftConfig config = RaftConfig.defaults("s1");
@@ -104,7 +105,7 @@ class ReplicaTest {
 
   private void lead() {
     replica.start();
-    while (replica.state() != Role.LEADER) {
+    while (node.state() != Role.LEADER) {
       host.advance(1);
       host.settle();
     }
@@ -120,7 +121,7 @@ class ReplicaTest {
   void replicaSendsNothingBeforeItsStart() {
     host.advance(1_000);
     assertThat(host.sent).isEmpty();
-    assertThat(replica.state()).isEqualTo(Role.FOLLOWER);
+    assertThat(node.state()).isEqualTo(Role.FOLLOWER);
   }
 
   @Test
@@ -132,9 +133,9 @@ class ReplicaTest {
   @Test
   void waitingCallsAndProposalsRunInOneStep() {
     lead();
-    CompletableFuture<Applied> a = replica.apply(bytes("a"));
+    CompletableFuture<Applied> a = node.apply(bytes("a"));
     greet("b");
-    CompletableFuture<Applied> c = replica.apply(bytes("c"));
+    CompletableFuture<Applied> c = node.apply(bytes("c"));
     greet("d");
     host.settle();
     assertThat(greeted).containsExactly("b", "d");
@@ -200,7 +201,7 @@ class ReplicaTest {
   @Test
   void failedServerReportsWhyItStopped() {
     lead();
-    replica.apply(bytes("boom"));
+    node.apply(bytes("boom"));
     host.settle();
     assertThat(stops)
         .containsExactly("Shutdown: the server stopped by itself: the machine is broken");
@@ -217,7 +218,7 @@ class ReplicaTest {
     host.settle();
     assertThat(readOutcome(old)).isEqualTo("0");
     assertThat(index).as("a read that waits for entry 2").isNotDone();
-    replica.apply(bytes("a"));
+    node.apply(bytes("a"));
     host.settle();
     assertThat(readOutcome(index)).isEqualTo("2");
     assertThat(readOutcome(query)).isEqualTo("1");

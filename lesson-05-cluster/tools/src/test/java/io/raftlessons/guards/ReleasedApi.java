@@ -80,6 +80,7 @@ final class ReleasedApi {
           .map(entry -> entry.getName().replace('/', '.'))
           .map(name -> name.substring(ROOT.length(), name.length() - ".class".length()))
           .filter(name -> !name.startsWith("emptypage.replica.Replica")) // no guide has a use of it
+          .filter(name -> !name.equals("replication.Replica")) // the guides use only its Indexes
           .toList();
     }
   }
