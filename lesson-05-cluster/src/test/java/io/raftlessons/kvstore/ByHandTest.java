@@ -42,8 +42,8 @@ class ByHandTest {
   private static final Duration PATIENCE = Duration.ofSeconds(90);
 
   /**
-   * The Main of version 0.10, and the directory of a cluster of that version. The bucket has the
-   * orders 17 and 18. The orders 19 and 20 are only in the logs.
+   * The directory of a cluster of version 0.10. The bucket has the orders 17 and 18. The orders 19
+   * and 20 are only in the logs.
    */
   private static final Path VERSION_0_10 = Path.of("src/test/resources/emptypage/by-hand-0.10");
 
@@ -67,9 +67,6 @@ class ByHandTest {
       Path.of(
           "../lesson-02-replication/src/exercise/java/io/raftlessons/emptypage/storage/MyStorage.java");
 
-  private static final String OLD_MAIN = "io.raftlessons.emptypage.node.Main";
-
-  private String mainClass = Main.class.getName();
   private String mine = ""; // the value of -Dmine
 
   /** Whether the next process runs classes that the test has compiled. */
@@ -118,7 +115,7 @@ class ByHandTest {
     } else {
       builder.command().addAll(archive.options());
     }
-    builder.command().add(mainClass);
+    builder.command().add(Main.class.getName());
     builder.command().addAll(List.of(arguments));
     builder.environment().put("http_proxy", "http://127.0.0.1:" + deadProxyPort);
     builder.environment().keySet().removeAll(List.of("no_proxy", "NO_PROXY"));
@@ -158,9 +155,7 @@ class ByHandTest {
   void clusterOfVersion010ReplacesAServerAndComesBackFromTheBucket() throws Exception {
     EmbeddedS3 s3 = startWithOldData(VERSION_0_10, "s3");
     try (s3) {
-      mainClass = OLD_MAIN;
       java("run", "0");
-      mainClass = Main.class.getName();
       Process second = java("run", "1");
       Process third = java("run", "2");
       assertThat(order(0, "book", "order-17")).isEqualTo("book");
@@ -311,12 +306,9 @@ class ByHandTest {
   }
 
   @Test
-  void copyOfTheMainOfVersion010RestoresTheBucketOfThatVersion() throws Exception {
+  void bucketOfVersion010IsRestored() throws Exception {
     EmbeddedS3 s3 = startWithOldData(VERSION_0_10, "s3");
     try (s3) {
-      compile(Files.copy(VERSION_0_10.resolve("Main.java.txt"), data.resolve("Main.java")));
-      mainClass = OLD_MAIN;
-      hasOwnClasses = true;
       lose("s0", "s1", "s2");
       initAndRunAMajority();
       assertThat(order(1, "book", "order-17")).isEqualTo("book");

@@ -73,7 +73,10 @@ class SubmittedRaftTest {
         "package io.raftlessons.emptypage; class Timeouts {}");
     submit("b-forgets", "votedFor = saved.votedFor();", "votedFor = NOBODY;");
     submit("c-clock", CLEAR, "System.nanoTime();");
-    submit("d-ours", CLEAR, "new PlainRaft(me, servers, null, outside);");
+    submit(
+        "d-ours",
+        CLEAR,
+        "new io.raftlessons.emptypage.lesson2.PlainRaft(me, servers, null, outside);");
     submit("e-broken", CLEAR, "undefined++;");
     submit("f-package", "package io.raftlessons.emptypage;", "");
     Files.createDirectories(root.resolve("in/g-nothing"));
@@ -85,7 +88,7 @@ class SubmittedRaftTest {
     int partial = Integer.parseInt(rows.get(2).replaceFirst(".*,(\\d+),\"\"$", "$1"));
     assertThat(partial).as("two stages, and at most half of the third").isBetween(71, 85);
     assertThat(rows.get(3)).contains(",0,\"MyRaft uses java.lang.System.nanoTime", "calls of tick");
-    assertThat(rows.get(4)).contains(",0,\"MyRaft uses io.raftlessons.emptypage.PlainRaft");
+    assertThat(rows.get(4)).contains(",0,\"MyRaft uses io.raftlessons.emptypage.lesson2.PlainRaft");
     assertThat(rows.get(5)).contains("cannot find symbol");
     assertThat(rows.get(6)).contains(",0,\"MyRaft.java must begin with 'package");
     assertThat(rows.get(7))

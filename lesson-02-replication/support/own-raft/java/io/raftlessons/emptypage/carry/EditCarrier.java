@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
  */
 final class EditCarrier {
   private static final Pattern COPY =
-      Pattern.compile(".*/src/(main|compat)/java/.*/(Plain|Tuned)Raft\\.java");
+      Pattern.compile(".*/src/main/java/.*/(Plain|Tuned)Raft\\.java");
   private static final Pattern TEST = Pattern.compile(".*/src/test/java/.*\\.java");
   private static final Pattern READS_SOLUTION =
       Pattern.compile("PlainRaft\\.java|plainRaft\\(|\\bVariant\\b|\\bWalkthrough\\b");

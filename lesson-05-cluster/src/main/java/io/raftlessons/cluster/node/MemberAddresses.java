@@ -68,10 +68,4 @@ final class MemberAddresses implements Consumer<Configuration> {
     }
     return of(server);
   }
-
-  /** Returns whether this node or a member has this address. */
-  boolean contains(String address) {
-    return address.equals(config.advertised(config.thisNode(), Listener.NODE))
-        || members.getServersList().stream().anyMatch(member -> address.equals(of(member)));
-  }
 }

@@ -3,7 +3,6 @@ package io.raftlessons.cluster.node;
 import io.raftlessons.cluster.admin.AdminServer;
 import io.raftlessons.cluster.admin.MemberAdmin;
 import io.raftlessons.cluster.admin.NodeMetrics;
-import io.raftlessons.cluster.admin.OldCommandRoutes;
 import io.raftlessons.cluster.admin.ServiceAdmin;
 import io.raftlessons.cluster.archive.Archive;
 import io.raftlessons.cluster.config.ClusterConfig;
@@ -356,7 +355,6 @@ final class NodeProcess implements AutoCloseable {
             metrics,
             admin,
             new MemberAdmin(cluster, view, network.calls, StopLimits.of(config)),
-            new OldCommandRoutes(network.calls, network.addresses::contains),
             page));
     open.add(page); // closed before the server, which waits for its requests
     ingress =

@@ -51,8 +51,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 @Tag("release")
 class MemberAdminTest {
-  private static final String OLD_COMMAND = "/operator/ReadSnapshot?node=node-1:5122&millis=60000";
-
   private static final StopLimits LIMITS = new StopLimits(Duration.ofSeconds(1));
 
   private final FakeNode node = new FakeNode();
@@ -122,8 +120,7 @@ class MemberAdminTest {
             HttpSecurity.NONE,
             node,
             metrics,
-            new MemberAdmin(new ClusterIdentity("test", 7, true, 1), node, calls, LIMITS),
-            new OldCommandRoutes(calls, "node-1:5122"::equals));
+            new MemberAdmin(new ClusterIdentity("test", 7, true, 1), node, calls, LIMITS));
   }
 
   /** A slow upload to S3 would use up the time of the backup, and share the link with it. */
@@ -161,9 +158,7 @@ class MemberAdminTest {
   private HttpResponse<InputStream> post(String path, String... headers)
       throws IOException, InterruptedException {
     HttpRequest.Builder request =
-        LocalHttp.request(admin.port(), path, headers)
-            .header("content-type", "application/x-protobuf")
-            .POST(BodyPublishers.noBody());
+        LocalHttp.request(admin.port(), path, headers).POST(BodyPublishers.noBody());
     return LocalHttp.http11Client().send(request.build(), BodyHandlers.ofInputStream());
   }
 
@@ -174,50 +169,26 @@ class MemberAdminTest {
   }
 
   /** A node handles only a few of these requests at once. */
-  @ParameterizedTest
-  @ValueSource(strings = {"/backup", OLD_COMMAND})
-  void requestEndsWhenItsClientDisconnects(String path) {
+  @Test
+  void backupEndsWhenItsClientDisconnects() {
     for (int client = 1; client <= 9; client++) {
-      await().atMost(Duration.ofSeconds(10)).until(() -> status(path) == 200);
+      await().atMost(Duration.ofSeconds(10)).until(() -> status("/backup") == 200);
     }
   }
 
   /** Otherwise, 'curl' would report success. */
-  @ParameterizedTest
-  @ValueSource(strings = {"/backup", OLD_COMMAND})
-  void connectionBreaksIfTheSnapshotIsIncomplete(String path) throws Exception {
+  @Test
+  void connectionBreaksIfTheSnapshotIsIncomplete() throws Exception {
     calls.pieces = 100;
-    InputStream body = post(path).body();
+    InputStream body = post("/backup").body();
     assertThatThrownBy(body::readAllBytes).isInstanceOf(IOException.class);
   }
 
   /** A page can make a browser resolve the page's own host name to the address of a node. */
   @ParameterizedTest
-  @ValueSource(strings = {"/backup", "/snapshots", "/members/node-2/remove", OLD_COMMAND})
+  @ValueSource(strings = {"/backup", "/snapshots", "/members/node-2/remove"})
   void requestOfAWebPageIsRefused(String path) throws Exception {
     assertThat(status(path, "origin", "http://page.example")).isEqualTo(403);
-  }
-
-  @Test
-  void oldCommandGetsTheAnswerOfTheNodeThatItNames() throws Exception {
-    try (InputStream body = post(OLD_COMMAND.replace("ReadSnapshot", "TakeSnapshot")).body()) {
-      assertThat(Answer.parseDelimitedFrom(body).getSnapshotTaken().getId()).isEqualTo("1-1-1");
-      assertThat(body.readAllBytes()).as("the end").containsExactly(0);
-    }
-  }
-
-  @Test
-  void oldCommandReachesOnlyMembers() throws Exception {
-    HttpResponse<InputStream> response = post(OLD_COMMAND.replace("node-1:5122", "elsewhere:5122"));
-    response.body().close();
-    assertThat(response.statusCode()).isEqualTo(502);
-    assertThat(response.headers().firstValue("grpc-status")).contains("9");
-  }
-
-  @Test
-  void oldCommandWaitsForAtMostAnHour() throws Exception {
-    assertThat(status(OLD_COMMAND + "0000000")).isEqualTo(200);
-    assertThat(calls.limit).isEqualTo(Duration.ofHours(1));
   }
 
   /** Otherwise, the node would make the change long after the user has given up. */

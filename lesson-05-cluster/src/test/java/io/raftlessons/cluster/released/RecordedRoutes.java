@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.released;
 
+import com.google.common.collect.MoreCollectors;
 import io.raftlessons.cluster.http.LocalHttp;
 import java.io.IOException;
 import java.net.URI;
@@ -56,13 +57,12 @@ final class RecordedRoutes {
     this.service = service;
   }
 
-  /** Returns the file of each release that differs from the release before it. */
-  static List<Path> files() throws IOException {
+  /** Returns the file of the last release. */
+  static Path file() throws IOException {
     try (Stream<Path> files = Files.list(DIRECTORY)) {
       return files
           .filter(file -> file.getFileName().toString().matches("routes-[0-9.]+\\.txt"))
-          .sorted()
-          .toList();
+          .collect(MoreCollectors.onlyElement());
     }
   }
 

@@ -14,32 +14,31 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Compares the answers of the admin port and of the ingress with those of each release. An answer
- * may have further fields and headers; nothing else may change.
+ * Compares the answers of the admin port and of the ingress with those of the last release. An
+ * answer may have further fields and headers; nothing else may change.
  */
 @Tag("cluster")
 class ReleasedRoutesTest {
   private static final JsonMapper JSON = JsonMapper.shared();
 
   @Tag("slow")
-  @ParameterizedTest
-  @MethodSource("io.raftlessons.cluster.released.RecordedRoutes#files")
-  void routesAnswerAsInTheRelease(Path release, @TempDir Path data) throws Exception {
+  @Test
+  void routesAnswerAsInTheRelease(@TempDir Path data) throws Exception {
     Commands settings = new Commands(data);
     try (CannedService service = new CannedService();
         SingleNode node = new SingleNode(data, settings.environment)) {
       RecordedRoutes routes =
           new RecordedRoutes(
               settings.port(1, Listener.ADMIN), settings.port(1, Listener.INGRESS), service.uri());
-      List<String> lines = Files.readAllLines(release);
+      List<String> lines = Files.readAllLines(RecordedRoutes.file());
       assertThat(lines)
           .filteredOn(line -> line.startsWith(RecordedRoutes.REQUEST))
           .hasSizeGreaterThan(80);
