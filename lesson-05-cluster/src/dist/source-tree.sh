@@ -135,17 +135,6 @@ running_program_is_outdated() {
   fi
 }
 
-# Succeeds if one of the arguments is --mine, or an @FILE that contains this option.
-uses_exercises() {
-  for argument in "$@"; do
-    case $argument in
-      --mine | --mine=*) return 0 ;;
-      @*) grep -qs -e --mine -- "${argument#@}" && return 0 ;;
-    esac
-  done
-  return 1
-}
-
 # Succeeds if the command, which may be in an @FILE, is 'up' or 'node'.
 starts_nodes() {
   case $1 in
@@ -169,12 +158,6 @@ choose_program() {
 
   lock_build # A user who cannot write the lock may still run a finished build.
   update_program
-  # A student's file may import classes of the course, which Maven compiles with lesson 1's tests.
-  todo="$root/lesson-01-election/target/test-classes/io/raftlessons/course/Todo.class"
-  if [ ! -f "$todo" ] && uses_exercises "$@"; then
-    echo "building the course for --mine (first time only) ..." >&2
-    build -pl lesson-01-election test-compile
-  fi
   unlock_build
 
   if [ -s "$copy/sources" ]; then

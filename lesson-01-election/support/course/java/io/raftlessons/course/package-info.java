@@ -13,8 +13,7 @@
  * tests), {@code compiler} (compiles in memory), {@code steps} (the chapters' steps), {@code story}
  * (explains a failure), {@code trace} and {@code play} (the pages).
  *
- * <p>Students' files import {@link io.raftlessons.course.Todo}, and Gradescope starts {@link
- * io.raftlessons.course.GradeSubmission}. These two classes must keep their names.
+ * <p>Gradescope starts {@link io.raftlessons.course.GradeSubmission}, which must keep its name.
  */
 @NullMarked
 package io.raftlessons.course;

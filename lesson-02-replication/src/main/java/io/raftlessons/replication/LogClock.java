@@ -104,17 +104,7 @@ final class LogClock {
   private boolean isUnusedGuess;
 
   LogClock(RaftConfig config, RaftLog log, Electorate electorate, LongSupplier wallClockMillis) {
-    this(config.electionTimeoutNanos(), log, electorate, wallClockMillis);
-  }
-
-  /** Creates a clock that waits for no further voter. Students' classes of 0.2 call it. */
-  LogClock(RaftLog log, Electorate electorate, LongSupplier wallClockMillis) {
-    this(0, log, electorate, wallClockMillis);
-  }
-
-  private LogClock(
-      long electionTimeoutNanos, RaftLog log, Electorate electorate, LongSupplier wallClockMillis) {
-    this.electionTimeoutNanos = electionTimeoutNanos;
+    electionTimeoutNanos = config.electionTimeoutNanos();
     this.log = log;
     this.electorate = electorate;
     wallClock = wallClockMillis;
@@ -181,11 +171,6 @@ final class LogClock {
       set(step, logTime);
       target = ahead.orElseThrow();
     }
-  }
-
-  /** Adopts log time without a lag. Students' solutions for version 0.2 call this method. */
-  void heard(Step step, long logTime) {
-    heard(step, logTime, 0);
   }
 
   /**

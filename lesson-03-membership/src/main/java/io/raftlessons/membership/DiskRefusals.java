@@ -52,16 +52,6 @@ final class DiskRefusals {
   }
 
   /**
-   * Reports every refusal at once. Students' solutions for version 0.2 call this constructor.
-   *
-   * @deprecated Use {@link #DiskRefusals(RaftConfig)}, which does not report a single late message.
-   */
-  @Deprecated(since = "0.7")
-  DiskRefusals() {
-    graceNanos = 0;
-  }
-
-  /**
    * Notes whether a message was refused. If so, tells the sender the reason.
    *
    * @param why the reason; empty if the message was accepted
@@ -108,21 +98,7 @@ final class DiskRefusals {
     }
   }
 
-  /**
-   * Reports a member at once if there is a reason. Solutions for version 0.2 call this method.
-   *
-   * @deprecated Use {@link #judged}, which also tells the sender the reason.
-   */
-  @Deprecated(since = "0.7")
-  void noted(Step step, String member, Optional<String> why) {
-    why.ifPresent(reason -> report(step, member, reason));
-  }
-
   private void suspect(Step step, String member, String why, boolean late) {
-    if (graceNanos == 0) {
-      report(step, member, why);
-      return;
-    }
     Suspicion before = suspicions.get(member);
     long since = before == null ? step.now() : before.since();
     suspicions.put(member, new Suspicion(why, since, step.now(), late));

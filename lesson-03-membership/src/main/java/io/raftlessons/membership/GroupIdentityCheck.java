@@ -3,7 +3,6 @@ package io.raftlessons.membership;
 import io.raftlessons.core.Role;
 import io.raftlessons.core.Step;
 import io.raftlessons.core.TermRule;
-import io.raftlessons.replication.Replication;
 import io.raftlessons.wire.AppendEntriesReply;
 import io.raftlessons.wire.Configuration;
 import io.raftlessons.wire.Envelope;
@@ -65,8 +64,8 @@ final class GroupIdentityCheck {
   private final Predicate<Step> knowsCommit;
   private final BiConsumer<Step, String> memberOfOtherGroup;
 
-  /** The configurations in the log; null if a solution for version 0.2 has created this check. */
-  private final @Nullable ConfigurationHistory history;
+  /** The configurations in the log. */
+  private final ConfigurationHistory history;
 
   /** The id of this server's group; 0 while it is not known. */
   private long group;
@@ -84,7 +83,7 @@ final class GroupIdentityCheck {
    */
   GroupIdentityCheck(
       HardState stored,
-      @Nullable ConfigurationHistory history,
+      ConfigurationHistory history,
       Predicate<Step> knowsCommit,
       BiConsumer<Step, String> memberOfOtherGroup) {
     this.stored = stored;
@@ -95,26 +94,12 @@ final class GroupIdentityCheck {
   }
 
   /**
-   * Creates a check that knows no configuration, so it accepts another id only from a voter.
-   * Students' solutions for version 0.2 call this constructor.
-   *
-   * @deprecated Use the constructor with a {@link ConfigurationHistory}.
-   */
-  @Deprecated(since = "0.13")
-  @SuppressWarnings("UnusedVariable") // the solutions pass all three arguments
-  GroupIdentityCheck(
-      HardState stored, Replication replication, BiConsumer<Step, String> memberOfOtherGroup) {
-    this(stored, null, step -> false, memberOfOtherGroup);
-  }
-
-  /**
    * Chooses an id if the group has none. A server leads a term only once, and the id of its disk is
    * random. So no other group gets the same id, and neither does this group after a recovery.
    */
   void becameLeader(Step step) {
     if (group == 0) {
-      long origin =
-          history == null || knowsCommit.test(step) ? NO_ORIGIN : originOf(history.latest());
+      long origin = knowsCommit.test(step) ? NO_ORIGIN : originOf(history.latest());
       chooseId(step, origin);
     } else if ((group & LOWER_HALF) == 0 && !knowsCommit.test(step)) {
       chooseId(step, origin(group)); // Two imports of one backup must not become one group.
@@ -174,8 +159,7 @@ final class GroupIdentityCheck {
   }
 
   private boolean isFromTrustedVoter(Envelope message, @Nullable Server sender) {
-    return DiskIdentityCheck.isFromVoter(message, sender)
-        && (history == null || !history.isAtImport());
+    return DiskIdentityCheck.isFromVoter(message, sender) && !history.isAtImport();
   }
 
   private boolean wasRecovered() {
@@ -203,7 +187,7 @@ final class GroupIdentityCheck {
     }
     if (!knowsCommit.test(step)) {
       // Row 6: this server may not know the sender, because its log is empty or the sender is new.
-      boolean sameOrigin = history != null && origin(message.getGroup()) == origin(group);
+      boolean sameOrigin = origin(message.getGroup()) == origin(group);
       return fromVoter || sameOrigin;
     }
     if (origin(group) == NO_ORIGIN || origin(message.getGroup()) == NO_ORIGIN) {

@@ -45,14 +45,6 @@ public final class Transfer implements Gate {
     return deadline;
   }
 
-  /**
-   * Starts a transfer for which each step-down counts as a success. Students' solutions for version
-   * 0.2 call this method.
-   */
-  void start(long requestId, String target, long deadline) {
-    start(requestId, target, 0, deadline);
-  }
-
   void start(long requestId, String target, long term, long deadline) {
     this.requestId = requestId;
     this.target = target;

@@ -49,16 +49,7 @@ final class LogRetention {
   private final TreeSet<String> logged = new TreeSet<>();
 
   LogRetention(RaftConfig config, SnapshotConfig bounds, Replication replication) {
-    this(config, replication, bounds.adaptive().contains(SnapshotConfig.Adaptive.TRAILING));
-  }
-
-  /** Keeps the log only for receivers of a snapshot. Students' classes of 0.2 call this form. */
-  LogRetention(RaftConfig config, Replication replication) {
-    this(config, replication, false);
-  }
-
-  private LogRetention(RaftConfig config, Replication replication, boolean waitsForAll) {
-    this.waitsForAll = waitsForAll;
+    waitsForAll = bounds.adaptive().contains(SnapshotConfig.Adaptive.TRAILING);
     this.config = config;
     this.replication = replication;
   }

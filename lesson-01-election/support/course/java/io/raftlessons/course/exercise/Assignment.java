@@ -115,7 +115,7 @@ public record Assignment(
   /** Returns the exercise's own page, or else the page that the lesson's exercises share. */
   private static String place(Fields fields) {
     if (fields.has("chapter")) {
-      return MovedChapters.currentPath(fields.take("chapter"));
+      return fields.take("chapter");
     }
     number(fields, "step"); // released files have this key, but the id finds the section
     return "exercises/README.md";

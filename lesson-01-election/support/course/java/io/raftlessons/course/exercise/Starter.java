@@ -5,7 +5,6 @@ import static java.util.stream.Collectors.joining;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.StudentImplementation;
 import io.raftlessons.course.TextFile;
-import io.raftlessons.course.UsageException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -48,16 +47,12 @@ public final class Starter {
    * Adds the methods that the files do not contain yet.
    *
    * @return a line about each file that was changed
-   * @throws UsageException if a file contains a whole part, as in version 0.2.0
    */
   public static List<String> add(List<Assignment> exercises) throws IOException {
     List<String> changed = new ArrayList<>();
     for (Assignment exercise : exercises) {
       for (ExerciseMethod method : exercise.methods()) {
         StudentFile mine = mine(method);
-        if (!mine.extendsReference()) {
-          throw new UsageException(whole(method));
-        }
         if (!mine.methods().contains(method.name())) {
           saved(method).write(file(method), mine.with(imports(method), body(method)));
           changed.add("exercise %s: write %s".formatted(exercise.id(), method));
@@ -70,21 +65,12 @@ public final class Starter {
   /** Returns what the student must do for an exercise that is not written. */
   public static String next(Assignment exercise) throws IOException {
     for (ExerciseMethod method : exercise.methods()) {
-      StudentFile mine = mine(method);
-      if (!mine.extendsReference()) {
-        return whole(method);
-      }
-      if (!mine.methods().contains(method.name())) {
+      if (!mine(method).methods().contains(method.name())) {
         return "./lab start %s adds this to %s".formatted(exercise.id(), method.part().name());
       }
     }
     return "%s still calls the reference there: write your own code"
         .formatted(exercise.methods().get(0).part().name());
-  }
-
-  private static String whole(ExerciseMethod method) {
-    return method.part().name()
-        + " is from an earlier version and contains the whole part: write the code at Todo.here";
   }
 
   private static StudentFile mine(ExerciseMethod method) throws IOException {

@@ -3,14 +3,12 @@ package io.raftlessons.course.exercise;
 import static org.objectweb.asm.Opcodes.ASM9;
 import static org.objectweb.asm.Opcodes.H_NEWINVOKESPECIAL;
 import static org.objectweb.asm.Opcodes.INVOKESPECIAL;
-import static org.objectweb.asm.Opcodes.INVOKESTATIC;
 import static org.objectweb.asm.Opcodes.NEW;
 
 import io.raftlessons.course.DoesNotCompileException;
 import io.raftlessons.course.ExerciseId;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.StudentImplementation;
-import io.raftlessons.course.Todo;
 import io.raftlessons.course.compiler.MutantCompiler;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -30,7 +28,6 @@ import org.objectweb.asm.ClassWriter;
 import org.objectweb.asm.Handle;
 import org.objectweb.asm.Label;
 import org.objectweb.asm.MethodVisitor;
-import org.objectweb.asm.Type;
 
 /**
  * The compiled files of a student for one lesson. A method that the student has not written is
@@ -65,9 +62,6 @@ public final class StudentCode {
 
   /** The classes of the reference that the student uses other than as the parent of a part. */
   private final Set<String> copied = new TreeSet<>();
-
-  /** The exercises in which a class of an earlier version still contains {@link Todo#here}. */
-  private final Set<String> todo = new TreeSet<>();
 
   /** Each line of a method that belongs to an exercise, such as {@code MyElection:17}. */
   private final Map<String, String> lines = new TreeMap<>();
@@ -150,7 +144,7 @@ public final class StudentCode {
 
   /** Returns the exercises that the student has not written. */
   public Set<String> open() {
-    Set<String> open = new TreeSet<>(todo);
+    Set<String> open = new TreeSet<>();
     for (Assignment exercise : exercises) {
       if (!missing(exercise).isEmpty()) {
         open.add(exercise.id());
@@ -208,10 +202,7 @@ public final class StudentCode {
     /** The part that this class is; null for the student's other classes. */
     private @Nullable StudentPart part;
 
-    /**
-     * Whether the class inherits the reference's methods. A class that was written with an earlier
-     * version contains the whole part.
-     */
+    /** Whether the class inherits the reference's methods. */
     private boolean inherits;
 
     Scan(ClassVisitor next, Predicate<ExerciseId> replaced) {
@@ -274,7 +265,6 @@ public final class StudentCode {
 
     private final class Body extends MethodVisitor {
       private final String exercise;
-      private @Nullable Object constant;
 
       Body(@Nullable MethodVisitor next, String exercise) {
         super(ASM9, next);
@@ -287,12 +277,6 @@ public final class StudentCode {
           lines.put(simpleName.replaceFirst("\\$.*", "") + ":" + line, exercise);
         }
         super.visitLineNumber(line, start);
-      }
-
-      @Override
-      public void visitLdcInsn(Object value) {
-        constant = value;
-        super.visitLdcInsn(value);
       }
 
       @Override
@@ -319,8 +303,6 @@ public final class StudentCode {
           int opcode, String owner, String name, String descriptor, boolean isInterface) {
         if (opcode == INVOKESPECIAL && owner.matches(".*/Reference\\w+")) {
           called.add(owner.replaceFirst(".*/Reference", "My") + "." + name);
-        } else if (opcode == INVOKESTATIC && owner.equals(Type.getInternalName(Todo.class))) {
-          todo.add(String.valueOf(constant));
         }
         super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
       }

@@ -12,12 +12,9 @@ import java.util.TreeSet;
  * @param text the whole file
  * @param importsEnd the position after the last import, or after the package
  * @param classEnd the position of the brace that ends the class
- * @param extendsReference whether the class inherits from the reference. The classes of version
- *     0.2.0 do not
  * @param methods the names of the methods that the class declares
  */
-record StudentFile(
-    String text, int importsEnd, int classEnd, boolean extendsReference, Set<String> methods) {
+record StudentFile(String text, int importsEnd, int classEnd, Set<String> methods) {
   /**
    * Parses a file.
    *
@@ -39,11 +36,11 @@ record StudentFile(
           && token.equals("class")
           && tokens.next().equals(part.name())
           && declared.equals(inPackage)) {
-        boolean inherits = tokens.until("{").contains("extends");
+        tokens.until("{");
         Set<String> methods = methods(tokens);
         int classEnd = text.lastIndexOf('}', tokens.position() - 1);
         return new StudentFile(
-            text, importsEnd, classEnd < importsEnd ? text.length() : classEnd, inherits, methods);
+            text, importsEnd, classEnd < importsEnd ? text.length() : classEnd, methods);
       }
     }
     throw new UsageException(

@@ -101,7 +101,6 @@ public final class AllowedInSubmissions {
           "java.util.zip.CRC32",
           "java.util.zip.CRC32C",
           "java.util.zip.Checksum",
-          "io.raftlessons.course.Todo",
           "io.raftlessons.cluster.services.machine.ReferenceSuspensionRules",
           "io.raftlessons.cluster.services.machine.SuspensionRules",
           "io.raftlessons.replication.keyvalue.PersistentMap",

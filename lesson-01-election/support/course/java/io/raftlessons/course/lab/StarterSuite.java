@@ -11,7 +11,6 @@ import io.raftlessons.course.exercise.Starter;
 import io.raftlessons.course.exercise.StudentCode;
 import io.raftlessons.course.exercise.StudentPart;
 import io.raftlessons.course.grading.SubmittedParts;
-import io.raftlessons.course.submissions.Submission;
 import io.raftlessons.course.testrun.Outcome;
 import io.raftlessons.course.testrun.Outcome.Colour;
 import io.raftlessons.course.testrun.TestRun;
@@ -86,16 +85,6 @@ public abstract class StarterSuite {
   @Test
   void testsPassWithTheReferencesMethods() throws IOException {
     Starter.write(lesson, directory, exercise -> true);
-    assertThat(StudentImplementation.whileTesting(directory, SubmittedParts::check).why())
-        .isEmpty();
-    assertThat(outcomes()).allMatch(o -> o.colour() == Colour.GREEN);
-  }
-
-  /** The classes of version 0.2.0 contained a whole part. */
-  @Test
-  void solutionForAnEarlierVersionIsGraded() throws IOException {
-    Path solution = lesson.directory().resolve("src/test/resources/released/solution-0.2.0.zip");
-    assertThat(Submission.stage(lesson, List.of(solution), directory).missing()).isEmpty();
     assertThat(StudentImplementation.whileTesting(directory, SubmittedParts::check).why())
         .isEmpty();
     assertThat(outcomes()).allMatch(o -> o.colour() == Colour.GREEN);

@@ -17,15 +17,6 @@ public final class DataDirectory implements Closeable {
   /** The format of the directory as a whole: its files and how they belong together. */
   public static final int FORMAT = 1;
 
-  /** The format after {@link #refuseEarlierVersions}. It differs only in its number. */
-  private static final int FORMAT_FROM_0_5 = 2;
-
-  /** The format after {@link #refuseVersionsBefore06}. It also differs only in its number. */
-  private static final int FORMAT_FROM_0_6 = 3;
-
-  /** The format of a directory that versions before 0.7 must not open. */
-  private static final int FORMAT_FROM_0_7 = 4;
-
   /** The highest format that this version opens. */
   private static final int LATEST_FORMAT = 8;
 
@@ -134,24 +125,6 @@ public final class DataDirectory implements Closeable {
                   + " Use the right directory. Only a new server starts with an empty one",
               name, found.getServer(), wanted.getServer()));
     }
-  }
-
-  /**
-   * Marks the directory durably, so that version 0.4 and earlier ones refuse to open it. Call this
-   * before the log gets entries that such a version would interpret in another way.
-   */
-  public void refuseEarlierVersions() throws IOException {
-    raiseFormat(FORMAT_FROM_0_5);
-  }
-
-  /** Does the same as {@link #refuseEarlierVersions}, but also for version 0.5. */
-  public void refuseVersionsBefore06() throws IOException {
-    raiseFormat(FORMAT_FROM_0_6);
-  }
-
-  /** Does the same as {@link #refuseEarlierVersions}, but also for versions 0.5 and 0.6. */
-  public void refuseVersionsBefore07() throws IOException {
-    raiseFormat(FORMAT_FROM_0_7);
   }
 
   /**

@@ -99,7 +99,7 @@ class DataDirectoryTest {
   @Test
   void directoryThatRefusesEarlierVersionsStillOpensInThisOne() throws IOException {
     try (DataDirectory opened = open()) {
-      opened.refuseEarlierVersions();
+      opened.raiseFormat(2);
     }
     byte[] stored = new CheckedFile(test.disk, "data/n1", "identity", 0x52414644, 1).read();
     assertThat(DirectoryIdentity.parseFrom(stored).getFormat()).isEqualTo(2);
@@ -109,11 +109,11 @@ class DataDirectoryTest {
   @Test
   void formatOfADirectoryNeverGoesBack() throws IOException {
     try (DataDirectory opened = open()) {
-      opened.refuseVersionsBefore07();
+      opened.raiseFormat(4);
     }
     try (DataDirectory opened = open()) {
-      opened.refuseVersionsBefore06();
-      opened.refuseEarlierVersions();
+      opened.raiseFormat(3);
+      opened.raiseFormat(2);
     }
     byte[] stored = new CheckedFile(test.disk, "data/n1", "identity", 0x52414644, 1).read();
     assertThat(DirectoryIdentity.parseFrom(stored).getFormat()).isEqualTo(4);

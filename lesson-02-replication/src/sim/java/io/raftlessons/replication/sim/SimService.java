@@ -100,16 +100,6 @@ public final class SimService implements Clients.Group {
     }
   }
 
-  /**
-   * Calls {@link #checkLiveness}.
-   *
-   * @deprecated Use {@link #checkLiveness}.
-   */
-  @Deprecated(since = "0.7")
-  public void goesOn(long healed) {
-    checkLiveness(healed);
-  }
-
   /** Stops the clients. */
   public void end() {
     reading.stop();
@@ -131,16 +121,6 @@ public final class SimService implements Clients.Group {
     checkEqualStates(members.get());
   }
 
-  /**
-   * Calls {@link #checkConvergence}.
-   *
-   * @deprecated Use {@link #checkConvergence}.
-   */
-  @Deprecated(since = "0.7")
-  public void comesToTheSame(long healed, Supplier<? extends Collection<String>> members) {
-    checkConvergence(healed, members);
-  }
-
   /** Reads all keys, and checks that the history of all clients is linearizable. */
   public void checkLinearizability() {
     clients.readEverything();
@@ -148,16 +128,6 @@ public final class SimService implements Clients.Group {
       throw new Violation("Liveness", "a read gets no answer:" + world.describe());
     }
     HistoryCheck.check(clients.history(), clients::completion, world.reach());
-  }
-
-  /**
-   * Calls {@link #checkLinearizability}.
-   *
-   * @deprecated Use {@link #checkLinearizability}.
-   */
-  @Deprecated(since = "0.7")
-  public void wasLinearizable() {
-    checkLinearizability();
   }
 
   /**

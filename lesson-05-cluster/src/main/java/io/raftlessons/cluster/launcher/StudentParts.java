@@ -1,7 +1,6 @@
 package io.raftlessons.cluster.launcher;
 
 import io.raftlessons.runtime.PrivateFiles;
-import java.io.File;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
@@ -12,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -37,13 +35,12 @@ record StudentParts(List<Integer> lessons, Optional<Path> classes) {
   /** No student's parts: all parts are those of the reference implementation. */
   static final StudentParts NONE = new StudentParts(List.of(), Optional.empty());
 
-  /** Value of {@code --mine} if the user names no lesson. Lessons with gaps are left out. */
+  /** Value of {@code --mine} if the user names no lesson. */
   static final String ALL = "";
 
   private static final Pattern LESSON = Pattern.compile("lesson-0([1-5])-.*");
   private static final Pattern TYPE =
       Pattern.compile("\\b(?:class|interface|enum|record)\\s+([A-Z]\\w*)");
-  private static final Pattern OPEN = Pattern.compile("Todo\\.here\\(\"([^\"]+)\"\\)");
 
   StudentParts {
     lessons = List.copyOf(lessons);
@@ -54,8 +51,7 @@ record StudentParts(List<Integer> lessons, Optional<Path> classes) {
    *
    * @param wanted comma-separated numbers of lessons, or {@link #ALL}
    * @param into output directory; its content is deleted first
-   * @throws CommandException if the files do not compile, or if a file of an earlier version has
-   *     gaps
+   * @throws CommandException if the files do not compile
    */
   static StudentParts compile(Path repository, String wanted, Path into) {
     try {
@@ -65,7 +61,7 @@ record StudentParts(List<Integer> lessons, Optional<Path> classes) {
       lessons.forEach(lesson -> sources.addAll(files.getOrDefault(lesson, List.of())));
       ClusterDirectory.deleteTree(into);
       PrivateFiles.createSubdirectory(into);
-      compile(sources, into, repository.resolve("lesson-01-election/target/test-classes"));
+      compile(sources, into);
       return new StudentParts(lessons, Optional.of(into));
     } catch (IOException e) {
       throw new CommandException("cannot compile the exercises: " + e, e);
@@ -146,56 +142,26 @@ record StudentParts(List<Integer> lessons, Optional<Path> classes) {
     return String.join("\n", ExerciseFile.read(file).lines());
   }
 
-  private static List<Integer> named(String wanted, Map<Integer, List<Path>> files)
-      throws IOException {
+  private static List<Integer> named(String wanted, Map<Integer, List<Path>> files) {
     List<Integer> lessons = new ArrayList<>();
     List<String> numbers =
         wanted.equals(ALL)
             ? files.keySet().stream().map(String::valueOf).toList()
             : List.of(wanted.split(","));
     for (String number : new TreeSet<>(numbers)) {
-      List<Path> sources = number.matches("[1-9]") ? files.get(Integer.valueOf(number)) : null;
-      if (sources == null) {
+      if (!number.matches("[1-9]") || !files.containsKey(Integer.valueOf(number))) {
         throw new CommandException(
             "--mine="
                 + wanted
                 + ": unknown lesson. There are exercises for lessons "
                 + files.keySet());
       }
-      SortedSet<String> open = open(sources);
-      if (!open.isEmpty() && wanted.equals(ALL)) {
-        continue;
-      } else if (!open.isEmpty()) {
-        throw new CommandException(
-            "--mine=%s: these exercises are not finished: %s"
-                .formatted(number, String.join(", ", open)));
-      }
       lessons.add(Integer.valueOf(number));
     }
     return lessons;
   }
 
-  /**
-   * Returns the gaps in files of earlier versions. In the present ones, the reference does what is
-   * not written.
-   */
-  private static SortedSet<String> open(List<Path> sources) throws IOException {
-    SortedSet<String> open = new TreeSet<>();
-    for (Path source : sources) {
-      for (String line : ExerciseFile.read(source).lines()) {
-        Matcher todo = OPEN.matcher(line);
-        if (!line.strip().startsWith("//") && todo.find()) {
-          open.add(todo.group(1));
-        }
-      }
-    }
-    return open;
-  }
-
-  /**
-   * @param course directory of the class {@code Todo}, which a finished exercise may still import
-   */
-  private static void compile(List<Path> sources, Path into, Path course) throws IOException {
+  private static void compile(List<Path> sources, Path into) throws IOException {
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     if (compiler == null) {
       throw new CommandException("--mine needs a JDK: this Java has no compiler");
@@ -205,7 +171,7 @@ record StudentParts(List<Integer> lessons, Optional<Path> classes) {
       units.add(ExerciseFile.read(source));
     }
     DiagnosticCollector<JavaFileObject> messages = new DiagnosticCollector<>();
-    String classPath = System.getProperty("java.class.path") + File.pathSeparator + course;
+    String classPath = System.getProperty("java.class.path");
     try (StandardJavaFileManager files =
         compiler.getStandardFileManager(messages, null, StandardCharsets.UTF_8)) {
       boolean compiled =

@@ -93,16 +93,6 @@ final class CopyProgress {
     silentAfter = runningTime + config.electionTimeoutNanos();
   }
 
-  /**
-   * Notes an answer without regard to pauses. Solutions for version 0.2 call this method.
-   *
-   * @deprecated Use {@link #answered(long, long, long, LogConfig)}, which takes the running time.
-   */
-  @Deprecated(since = "0.7")
-  void answered(long now, long sentAt, LogConfig config) {
-    answered(now, now, sentAt, config);
-  }
-
   /** Handles the answer of an open copy. Acknowledgements only rise, so late answers do no harm. */
   void onOpenAnswer(Stored answer, long now) {
     openAt = Math.max(openAt, answer.getSentAt());

@@ -14,8 +14,6 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the script {@code cluster} in a fresh clone. Shell scripts replace Maven and Java. */
 class ScriptBuildTest {
@@ -25,12 +23,10 @@ class ScriptBuildTest {
       echo "$*" >> builds
       echo "[INFO] Building $3 0.1.0 [2/6]"
       echo "[INFO] Compiling 12 source files with javac"
-      course=lesson-01-election/target/test-classes/io/raftlessons/course
       case "$*" in
         *package*)
           mkdir -p $3/target/lib
           grep -qs damaged $3/target/$3.jar || cat $3/src/compat/* > $3/target/$3.jar || true ;;
-        *test-compile*) mkdir -p $course && touch $course/Todo.class ;;
       esac
       """;
 
@@ -79,15 +75,6 @@ class ScriptBuildTest {
             "started");
     assertThat(cluster(0, "up")).isEqualTo("started\n");
     assertThat(root.resolve("builds")).content().hasLineCount(1).contains("-Dmaven.test.skip");
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"--mine", "--mine=1,2", "@arguments"})
-  void optionMineBuildsTheCourseOnce(String option) throws Exception {
-    write("arguments", "--detach --mine");
-    cluster(0, "up");
-    assertThat(cluster(0, "up", option)).contains("lesson-01-election").endsWith("started\n");
-    assertThat(cluster(0, "up", option)).isEqualTo("started\n");
   }
 
   @Test

@@ -24,17 +24,7 @@ class StudentPartsTest {
   @BeforeEach
   void lessons() throws IOException {
     write(1, "class MyElection implements Runnable { public void run() { } }");
-    write(
-        2,
-        """
-        class MyReplication {
-          void commit() {
-            // Todo.here("2.1") is done
-            Todo.here("2.5");
-            Todo.here("2.3");
-          }
-        }
-        """);
+    write(2, "class MyReplication { }");
   }
 
   private void write(int lesson, String text) throws IOException {
@@ -48,8 +38,7 @@ class StudentPartsTest {
   }
 
   @Test
-  void allLessonsAreUsedByDefault() throws IOException {
-    write(2, "class MyReplication { }");
+  void allLessonsAreUsedByDefault() {
     StudentParts parts = compile(StudentParts.ALL);
     assertThat(parts.lessons()).containsExactly(1, 2);
     assertThat(parts.describe()).isEqualTo("the parts of lessons 1, 2 are yours");
@@ -101,13 +90,6 @@ class StudentPartsTest {
     compile("1");
     assertThat(repository.resolve("mine/p/MyElection.class")).doesNotExist();
     assertThat(repository.resolve("mine/p/MyOther.class")).exists();
-  }
-
-  @Test
-  void fileOfAnEarlierVersionWithGapsIsRefused() {
-    assertThatThrownBy(() -> compile("1,2"))
-        .isInstanceOf(CommandException.class)
-        .hasMessage("--mine=2: these exercises are not finished: 2.3, 2.5");
   }
 
   @Test

@@ -115,7 +115,7 @@ public final class StudentApi {
       existing.removeIf(name -> name.endsWith("/package-info"));
       return new StudentApi(
           StudentPart.of(lesson).stream().map(part -> part.solution().replace('.', '/')).toList(),
-          List.of("io/raftlessons/course/Todo"),
+          List.of(),
           existing);
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -6,7 +6,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -17,12 +16,6 @@ import java.util.stream.Stream;
  * launcher runs before the course is compiled, so this class reads the chapters' files.
  */
 final class ChapterAdvice {
-  /** The numbers of chapters, by the numbers that handouts for version 0.9 use. */
-  private static final Map<String, String> RENUMBERED =
-      Map.of(
-          "1.9", "2", "2.9", "4", "3.9", "8", "4.9", "9", "4.6", "11", "5.9", "12", "5.7", "13",
-          "5.8", "14");
-
   private static final Pattern STAGE = Pattern.compile("(?m)^### Stage (\\d):");
 
   private ChapterAdvice() {}
@@ -36,8 +29,7 @@ final class ChapterAdvice {
   /** Returns the commands of a chapter or a step; empty if neither has the typed number. */
   static Optional<String> about(String typed, List<Path> lessons) throws IOException {
     boolean isStep = isStep(typed, lessons);
-    String number =
-        isStep ? typed.substring(0, typed.indexOf('.')) : RENUMBERED.getOrDefault(typed, typed);
+    String number = isStep ? typed.substring(0, typed.indexOf('.')) : typed;
     for (Path lesson : lessons) {
       List<File> chapters = chaptersFrom(number, lesson);
       if (!chapters.isEmpty() && isStep) {

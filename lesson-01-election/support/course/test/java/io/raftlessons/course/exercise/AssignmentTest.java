@@ -38,12 +38,6 @@ class AssignmentTest {
   }
 
   @Test
-  void pathOfAReleasedChapterLeadsToItsCurrentPage() {
-    assertThat(parse(ONE.replace("step: 4", "chapter: chapters/2.3-commit.md")).get(0).place())
-        .isEqualTo("exercises/2-commit.md");
-  }
-
-  @Test
   void invalidExerciseIsRejectedWithTheReason() {
     assertBroken(ONE.replace("stars: 2\n", ""), "exercises.txt: 'stars' is missing");
     assertBroken(ONE.replace("20", "soon"), "exercises.txt: 'minutes' is not a number: soon");

@@ -29,7 +29,6 @@ class StudentFileTest {
     StudentFile file = StudentFile.parse(PART, text);
     assertThat(text.substring(0, file.importsEnd())).endsWith("Math.max;");
     assertThat(text.substring(file.classEnd())).startsWith("}// end");
-    assertThat(file.extendsReference()).isTrue();
     assertThat(file.methods())
         .contains("onVote")
         .doesNotContain("deadline", "upToDate", "resetTimer", "checkQuorum", "startElection");

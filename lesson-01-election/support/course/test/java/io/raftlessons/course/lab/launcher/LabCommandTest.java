@@ -139,11 +139,9 @@ class LabCommandTest {
 
   @ParameterizedTest
   @CsvSource({
-    "1.9, 02-election.md, ./lab raft 1",
-    "watch 2.9, 04-log.md, ./lab raft 2",
-    "hint 5.7, 13-ingress.md, ./lab raft 7",
-    "5.9, 12-store.md, ./lab raft 6",
-    "4.6, 11-library.md, no graded stage",
+    "2, 02-election.md, ./lab raft 1",
+    "watch 4, 04-log.md, ./lab raft 2",
+    "11, 11-library.md, no graded stage",
     "hint 3, 03-network.md, ./lab network",
     "raft 10, 10-snapshot-file.md, ./lab snapshot-file",
     "6, 06-crashes.md, ./lab raft 3",
