@@ -66,46 +66,6 @@ public record Bug(
     return id.equals(name) || also.contains(name);
   }
 
-  /** Returns this bug with the source file and the edits of another bug, and with these tests. */
-  Bug withEditsOf(Bug other, List<String> tests) {
-    return new Bug(
-        bugFile,
-        id,
-        title,
-        rule,
-        shippedIn,
-        related,
-        other.file,
-        other.edits,
-        tests,
-        also,
-        budget,
-        text);
-  }
-
-  /** Returns this bug with the same edits in another source file. */
-  Bug movedTo(String newFile) {
-    return new Bug(
-        bugFile, id, title, rule, shippedIn, related, newFile, edits, expect, also, budget, text);
-  }
-
-  /** Returns whether a source has the code of the first edit, with any comments. */
-  boolean quotes(String source) {
-    return BareCode.of(source).text().contains(BareCode.of(edits.get(0).find()).text());
-  }
-
-  /** Returns this bug with new code in place of old code, wherever its edits quote the old code. */
-  Bug reworded(String oldCode, String newCode) {
-    List<Edit> current = new ArrayList<>();
-    for (Edit edit : edits) {
-      current.add(
-          new Edit(
-              edit.find().replace(oldCode, newCode), edit.replace().replace(oldCode, newCode)));
-    }
-    return new Bug(
-        bugFile, id, title, rule, shippedIn, related, file, current, expect, also, budget, text);
-  }
-
   /**
    * Returns the source code with the bug in it. The edits are applied one after the other.
    *

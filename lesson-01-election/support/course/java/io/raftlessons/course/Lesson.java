@@ -100,10 +100,7 @@ public record Lesson(Path directory) {
    */
   public List<Bug> bugs() throws IOException {
     List<Bug> bugs = new ArrayList<>(publicBugs());
-    List<Bug> own = read(directory.resolve(BUGS).resolve("private"));
-    if (!own.isEmpty()) {
-      own.stream().map(new ReleasedBugs(this)::update).forEach(bugs::add);
-    }
+    bugs.addAll(read(directory.resolve(BUGS).resolve("private")));
     return bugs;
   }
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.course.Bug;
 import io.raftlessons.course.Lesson;
-import io.raftlessons.course.ReleasedBugs;
 import io.raftlessons.course.Section;
 import io.raftlessons.course.bugs.LessonBugs;
 import io.raftlessons.course.exercise.Assignment;
@@ -43,20 +42,7 @@ public abstract class BugSuite extends ProfileAliases {
   @Test
   @Tag("slow")
   void everyBugMatchesItsSourceAndItsTestsExist() throws IOException {
-    assertApplicable(bugsWithFiles());
-  }
-
-  /** Instructors copy public bugs, so a released bug must keep its id and its lesson. */
-  @Test
-  @Tag("slow")
-  void copyOfEveryReleasedBugMatchesItsSourceAndItsTestsExist() throws IOException {
-    ReleasedBugs released = new ReleasedBugs(lesson);
-    assertThat(released.all()).isNotEmpty();
-    assertApplicable(released.all().stream().map(released::update).toList());
-  }
-
-  private void assertApplicable(List<Bug> bugs) throws IOException {
-    for (Bug bug : bugs) {
+    for (Bug bug : bugsWithFiles()) {
       assertThat(bug.mutate(lesson.source(bug))).as(bug.id()).isNotEqualTo(lesson.source(bug));
       for (String test : bug.expect()) {
         assertThat(NamedTest.find(test, BugSuite.class.getClassLoader())).isNotNull();

@@ -5,10 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlessons.course.Bug.Edit;
 import java.io.IOException;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,53 +46,6 @@ class BugFileTest {
     Lesson lesson = Lesson.in(directory).get(0);
     assertThat(lesson.publicBugs()).extracting(Bug::id).containsExactly("X01");
     assertThat(lesson.bugs()).extracting(Bug::id).containsExactly("X01", "X02");
-  }
-
-  @Test
-  void instructorsBugStillAppliesAfterTheCodeThatItQuotesWasReworded() throws IOException {
-    Path bugs = directory.resolve("lesson-01/src/test/bugs");
-    Files.createDirectories(bugs.resolve("private"));
-    Files.writeString(bugs.resolve("private/X01.bug"), COMPLETE.replace("another", "not one line"));
-    Files.writeString(bugs.resolve("reworded.txt"), "# A comment\n\none line => new line\n");
-    Bug bug = Lesson.in(directory).get(0).bugs().get(0);
-    assertThat(bug.mutate("if (a) { b(); }new line")).isEqualTo("not new line");
-  }
-
-  @Test
-  void copyOfAReleasedBugGetsItsCurrentEditsAndKeepsItsOwnIdAndTests() throws IOException {
-    Path bugs = directory.resolve("lesson-01/src/test/bugs");
-    Files.createDirectories(bugs.resolve("private"));
-    try (var zip =
-        FileSystems.newFileSystem(bugs.resolve("released.zip"), Map.of("create", true))) {
-      Files.writeString(zip.getPath("X01.bug"), COMPLETE);
-    }
-    Files.writeString(bugs.resolve("X01.bug"), COMPLETE.replace("one line", "new line"));
-    Files.writeString(
-        bugs.resolve("private/X02.bug"), COMPLETE.replace("X01", "X02").replace("#one", "#own"));
-    Bug copy = Lesson.in(directory).get(0).bugs().get(1);
-    assertThat(copy.mutate("if (a) { b(); }new line")).isEqualTo("another");
-    assertThat(copy.id()).isEqualTo("X02");
-    assertThat(copy.expect()).contains("core.StepTest#own");
-  }
-
-  @Test
-  void privateBugFollowsItsCodeOnlyIfThatHasLeftItsFile() throws IOException {
-    Path bugs = directory.resolve("lesson-01/src/test/bugs");
-    Path sources = directory.resolve("lesson-01/src/main/java/io/raftlessons");
-    Files.createDirectories(bugs.resolve("private"));
-    Files.createDirectories(sources);
-    Files.writeString(
-        bugs.resolve("private/X01.bug"), COMPLETE.replaceFirst("file: .*", "file: Old.java"));
-    Files.writeString(bugs.resolve("reworded.txt"), "Old.java => Other.java\nOld.java => New.java");
-    String code = "if (a) { b(); }one line";
-    Files.writeString(sources.resolve("Old.java"), code);
-    Files.writeString(sources.resolve("Other.java"), "c();");
-    Files.writeString(sources.resolve("New.java"), code);
-    Lesson lesson = Lesson.in(directory).get(0);
-    assertThat(lesson.bugs().get(0).file()).isEqualTo("Old.java");
-
-    Files.writeString(sources.resolve("Old.java"), "d();");
-    assertThat(lesson.bugs().get(0).file()).isEqualTo("New.java");
   }
 
   @Test
