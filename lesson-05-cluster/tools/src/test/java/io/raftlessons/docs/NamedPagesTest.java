@@ -7,7 +7,6 @@ import io.raftlessons.script.ScriptSuite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -15,32 +14,9 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that a path which a message or a comment names leads to a page in a clone. */
 class NamedPagesTest {
-  /** Pages in {@code docs} that released messages, students' files and deployment files name. */
-  private static final List<String> RELEASED =
-      List.of(
-          "bug-zoo.md",
-          "configuration.md",
-          "course/grading.md",
-          "figure2.md",
-          "plain-raft.md",
-          "security.md",
-          "setup.md",
-          "snapshots.md");
-
   private static final Pattern PAGE = Pattern.compile("docs/[\\w/-]+\\.md");
 
   private final Path root = ScriptSuite.root();
-
-  @Test
-  void olderVersionsLeadsFromEachPageThatReleasesNameToItsText() throws IOException {
-    Path table = root.resolve("docs/reference/older-versions.md");
-    for (String page : RELEASED) {
-      Pattern row = Pattern.compile(Pattern.quote("| " + page + " |") + ".*\\((.+)\\)");
-      var link = row.matcher(Files.readString(table));
-      assertThat(link.find()).as("%s has a row for %s", table, page).isTrue();
-      assertHasText(table.resolveSibling(link.group(1)));
-    }
-  }
 
   @Test
   void sourcesNameOnlyPagesThatHaveTheirText() throws IOException {

@@ -2,7 +2,6 @@ package io.raftlessons.site.pages;
 
 import io.raftlessons.course.trace.Resources;
 import io.raftlessons.course.trace.TracePage;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -21,15 +20,6 @@ final class Html {
   /** Returns the text of a resource below this package. */
   static String resource(String name) {
     return Resources.text(Html.class, name);
-  }
-
-  /** Returns the words of each line of a resource, without the lines that are comments. */
-  static List<List<String>> rows(String name) {
-    return resource(name)
-        .lines()
-        .filter(line -> !line.isBlank() && !line.startsWith("#"))
-        .map(line -> List.of(line.split(" +")))
-        .toList();
   }
 
   /** Returns a template with HTML in the place of each placeholder, such as {@code @TITLE@}. */

@@ -9,7 +9,6 @@ final class Layout {
   /** The scripts of every page, in the order in which they run. */
   static final List<String> SCRIPTS =
       List.of(
-          "moved.js",
           "dom.js",
           "storage.js",
           "checksum.js",

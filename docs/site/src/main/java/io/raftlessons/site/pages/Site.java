@@ -71,15 +71,12 @@ public final class Site {
     new WhyPage(addresses, new StoryFiles(built), folder)
         .add(new Markdown(root, WhyPage.PATH), layout);
     ALWAYS_LINKED.forEach(path -> addresses.href(FrontPage.ADDRESS, path, ""));
-    Redirects redirects = new Redirects(addresses);
-    ReleasedAddresses.keep(root, addresses, diagrams, redirects);
     LinkedFiles files = new LinkedFiles(root, workbenches, addresses, layout, diagrams, folder);
     for (Optional<String> path = addresses.nextLinked();
         path.isPresent();
         path = addresses.nextLinked()) {
       files.add(path.get());
     }
-    redirects.addTo(folder);
     SearchIndex.addTo(folder);
     JavadocPages.addTo(folder, root, lessons.subList(0, 4));
     Assets.addTo(folder);

@@ -489,23 +489,6 @@ class SiteBrowserTest extends SiteInChromium {
   }
 
   @Test
-  void releasedAnchorsLeadToSectionsAndLinesThatHaveMoved() {
-    open(
-        page, "lesson-02-replication/chapters/2.9-your-own-raft.html#stage-3-crashes-lose-nothing");
-    assertShows(Chapter.CRASHES);
-    assertThat(page.locator("h3:target")).isInViewport();
-    assertThat(page.locator("#run")).hasText("Run Stage 3");
-    open(page, "lesson-04-snapshots/index.html#4.6-build-a-service");
-    assertShows(Chapter.LIBRARY);
-    open(
-        page,
-        "lesson-02-replication/src/main/java/io/raftlessons/emptypage/RaftServer.java.html#L1");
-    assertThat(page.locator(":target")).hasText("package io.raftlessons.emptypage;");
-    open(page, "docs/services.html#built-in-services");
-    assertThat(page.locator("h2:target")).hasText("Built-in services");
-  }
-
-  @Test
   void fileFromLesson1OfACloneIsGradedAfterItsUpload() throws IOException {
     String text =
         replaced(

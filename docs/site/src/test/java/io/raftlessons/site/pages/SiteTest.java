@@ -210,59 +210,20 @@ class SiteTest {
   }
 
   @Test
-  void addressesOfRemovedPagesRedirectToTheirSuccessors() {
-    Map.of(
-            "docs/one-evening.html", "../docs/learn/one-evening.html",
-            "docs/plain-raft-steps.html", "../docs/reference/solution-diffs.html",
-            "docs/releasing.html", "../docs/contributing.html#make-a-release",
-            "docs/writing.html", "../docs/internals/writing.html#write-documentation")
-        .forEach(
-            (address, target) ->
-                assertThat(PAGES.get(address))
-                    .as(address)
-                    .contains("\"refresh\" content=\"0; url=" + target + "\"")
-                    .contains("<a href=\"" + target + "\">"));
-  }
-
-  @Test
-  void anchorsOfASplitPageLeadToThePageThatHasEachOfThem() {
-    assertThat(successor("docs/services.html", "guarantees"))
-        .isEqualTo("../docs/operate/services.html#guarantees");
-    assertThat(successor("docs/services.html", "built-in-services"))
-        .isEqualTo("../docs/reference/service-api.html#built-in-services");
-  }
-
-  @Test
-  void anchorOfARemovedTableRowLeadsToItsSection() {
-    assertThat(successor("docs/security.html", "row-days-90"))
-        .isEqualTo(successor("docs/security.html", "create-certificates-for-a-test-cluster"));
-  }
-
-  private static String successor(String address, String anchor) {
-    return Jsoup.parse(String.valueOf(PAGES.get(address))).expectFirst("#" + anchor).attr("href");
-  }
-
-  @Test
-  void everyReleasedAddressAndAnchorIsInTheSite() {
-    List<String> lost = new ArrayList<>();
-    ReleasedAddresses.anchors()
-        .forEach(
-            (address, anchors) -> {
-              if (!Files.exists(site().resolve(address))) {
-                lost.add(address);
-              }
-              List<String> present = found(ANCHOR, PAGES.getOrDefault(address, ""));
-              anchors.stream()
-                  .filter(anchor -> !present.contains(anchor))
-                  .forEach(anchor -> lost.add(address + "#" + anchor));
-            });
-    assertThat(lost).as("addresses that need a line in redirects.txt").isEmpty();
-  }
-
-  @Test
   void everyEditorStaysOnAReleasedPageWhereFirefoxHasStoredItsFiles() throws IOException {
     assertThat(Site.workbenches(Lesson.all()).stream().map(Workbench::address))
-        .isSubsetOf(ReleasedAddresses.anchors().keySet());
+        .containsOnly(
+            "lesson-01-election/index.html",
+            "lesson-01-election/chapters/1.9-your-own-raft.html",
+            "lesson-02-replication/index.html",
+            "lesson-02-replication/chapters/2.9-your-own-raft.html",
+            "lesson-03-membership/index.html",
+            "lesson-03-membership/chapters/3.9-your-own-raft.html",
+            "lesson-04-snapshots/index.html",
+            "lesson-04-snapshots/chapters/4.9-your-own-raft.html",
+            "lesson-05-cluster/chapters/5.7-ingress.html",
+            "lesson-05-cluster/chapters/5.8-archive.html",
+            "lesson-05-cluster/chapters/5.9-your-own-raft.html");
   }
 
   @Test
