@@ -36,7 +36,6 @@ jobs:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
-          fetch-depth: 0 # The programs of earlier releases are in the history.
       - uses: actions/setup-java@v6
         with:
           distribution: temurin

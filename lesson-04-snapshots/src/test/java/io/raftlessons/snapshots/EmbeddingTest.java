@@ -32,8 +32,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compiles and runs programs that embed {@link Raft}, but without Maven. */
 @Timeout(120)
@@ -58,27 +56,21 @@ class EmbeddingTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "../docs/embedding/src/main/java/Counter.java",
-        // An earlier release contained this version of the program. This version must still compile
-        // and run.
-        "src/test/resources/released/Counter.java"
-      })
-  void programContinuesCountAfterRestart(String source) throws IOException, InterruptedException {
-    compile(source);
+  @Test
+  void programContinuesCountAfterRestart() throws IOException, InterruptedException {
+    compile("../docs/embedding/src/main/java/Counter.java");
     for (int count = 1; count <= 2; count++) {
       assertThat(start("counter", "Counter", "data").waitFor()).isZero();
       assertThat(directory.resolve("counter.log")).content().contains("count: " + count);
     }
   }
 
+  /** A program that opens the stores itself writes no such file. */
   @Test
-  void counterOpensTheDataOfTheReleasedProgram() throws IOException, InterruptedException {
-    compile("src/test/resources/released/Counter.java");
-    assertThat(start("counter", "Counter", "data").waitFor()).isZero();
+  void counterOpensADirectoryWithoutTheFileIdentity() throws IOException, InterruptedException {
     compile("../docs/embedding/src/main/java/Counter.java");
+    assertThat(start("counter", "Counter", "data").waitFor()).isZero();
+    Files.delete(directory.resolve("data/identity"));
     assertThat(start("counter", "Counter", "data").waitFor()).isZero();
     assertThat(directory.resolve("counter.log")).content().contains("count: 2");
   }

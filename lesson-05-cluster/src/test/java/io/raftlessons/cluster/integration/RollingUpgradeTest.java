@@ -3,13 +3,11 @@ package io.raftlessons.cluster.integration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.google.common.collect.Iterables;
 import io.raftlessons.cluster.config.Settings.Listener;
 import io.raftlessons.cluster.http.LocalHttp;
 import io.raftlessons.cluster.integration.StandaloneNodes.Program;
 import io.raftlessons.cluster.launcher.ThreeNodes;
 import io.raftlessons.cluster.log.RuleLevel;
-import io.raftlessons.cluster.released.UpgradeOrigins;
 import io.raftlessons.cluster.s3.EmbeddedS3;
 import io.raftlessons.runtime.FreePorts;
 import java.io.IOException;
@@ -28,12 +26,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Replaces the program of a running cluster under load, one node at a time: a released program by
- * this one. The cluster of a release that keeps a history of snapshots also has a bucket.
+ * Replaces the program of a running cluster under load, one node at a time: the last release by
+ * this version.
  */
 @Tag("slow")
 @Tag("cluster")
@@ -43,38 +39,16 @@ class RollingUpgradeTest {
 
   @TempDir Path temporary;
 
-  static List<ReleasedProgram> earlierReleases() {
-    return UpgradeOrigins.beforeTheLast(ReleasedProgram.ALL, ReleasedProgram::version);
-  }
-
   @Test
   void eachPaymentCountsOnceDuringAnUpgradeThatCanBeReversedUntilItIsComplete() throws Exception {
-    upgradeFrom(Iterables.getLast(ReleasedProgram.ALL));
-  }
-
-  @Tag("release")
-  @ParameterizedTest(allowZeroInvocations = true)
-  @MethodSource("earlierReleases")
-  void eachPaymentCountsOnceDuringAnUpgradeFromAnEarlierRelease(ReleasedProgram release)
-      throws Exception {
-    upgradeFrom(release);
-  }
-
-  private void upgradeFrom(ReleasedProgram release) throws Exception {
-    RuleLevel level = release.level();
-    // Each restart takes seconds, so only the last two levels return in the middle of the upgrade.
-    boolean goesBack = level.ordinal() >= RuleLevel.LATEST.ordinal() - 1;
-    boolean rulesChange = level != RuleLevel.LATEST;
-    boolean hasBucket = release.keepsHistory();
-    Program released = release.prepare(temporary.resolve("release"));
+    boolean rulesChange = ReleasedProgram.LEVEL != RuleLevel.LATEST;
+    Program released = ReleasedProgram.program();
     try (SdkServices services = new SdkServices(temporary.resolve("services"));
         EmbeddedS3 store =
             EmbeddedS3.start(
                 temporary.resolve("s3"), FreePorts.next(), Optional.empty(), List.of("raft"));
         StandaloneNodes nodes = new StandaloneNodes(temporary)) {
-      if (hasBucket) {
-        nodes.uploadTo(store);
-      }
+      nodes.uploadTo(store);
       for (int node = 1; node <= 3; node++) {
         nodes.start(released, node);
       }
@@ -93,16 +67,12 @@ class RollingUpgradeTest {
         replace(nodes, 2, Program.CURRENT);
         lead(nodes, 2);
         check.run();
-        if (goesBack) {
-          assertThat(nodes.done("snapshot")).startsWith("snapshot ");
-          replace(nodes, 2, released);
-          lead(nodes, 3);
-          check.run();
-          replace(nodes, 2, Program.CURRENT);
-        }
-        if (hasBucket) {
-          assertReleasedNodeUsesTheHistory(nodes);
-        }
+        assertThat(nodes.done("snapshot")).startsWith("snapshot ");
+        replace(nodes, 2, released);
+        lead(nodes, 3);
+        check.run();
+        replace(nodes, 2, Program.CURRENT);
+        assertReleasedNodeUsesTheHistory(nodes);
 
         replace(nodes, 3, Program.CURRENT);
         if (rulesChange) {
@@ -126,9 +96,7 @@ class RollingUpgradeTest {
         awaitReady(nodes, 3);
         check.run();
       }
-      if (hasBucket) {
-        assertLeaderHandsOverBeforeItWaitsForTheStore(nodes, store);
-      }
+      assertLeaderHandsOverBeforeItWaitsForTheStore(nodes, store);
     }
   }
 

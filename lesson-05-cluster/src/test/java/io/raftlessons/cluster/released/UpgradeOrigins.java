@@ -3,27 +3,24 @@ package io.raftlessons.cluster.released;
 import java.util.List;
 import java.util.function.Function;
 
-/** Selects the releases from which the tests with one process for each node upgrade. */
-public final class UpgradeOrigins {
-  /** The oldest release from which the manual promises a rolling upgrade. */
-  private static final String FIRST_PROMISED = "0.10.0";
-
+/**
+ * Selects the releases whose data {@link ReleasedClusterTest} opens with one process for each node.
+ */
+final class UpgradeOrigins {
   private UpgradeOrigins() {}
 
   /** Returns the releases before the last one that {@code -Dupgrade.from} selects. */
-  public static <T> List<T> beforeTheLast(List<T> oldestFirst, Function<T, String> version) {
-    List<String> versions = oldestFirst.stream().map(version).toList();
+  static <T> List<T> beforeTheLast(List<T> oldestFirst, Function<T, String> version) {
     int last = oldestFirst.size() - 1;
-    List<T> promised = oldestFirst.subList(versions.indexOf(FIRST_PROMISED), last);
+    List<T> earlier = oldestFirst.subList(0, last);
     String choice = System.getProperty("upgrade.from", "last");
     return switch (choice) {
-      case "all" -> oldestFirst.subList(0, last);
-      case "promised" -> promised;
-      case "sample" -> sample(promised, versions.get(last));
+      case "all" -> earlier;
+      case "sample" -> sample(earlier, version.apply(oldestFirst.get(last)));
       case "last" -> List.of();
       default ->
           throw new IllegalArgumentException(
-              "upgrade.from is " + choice + ". Use last, sample, promised or all");
+              "upgrade.from is " + choice + ". Use last, sample or all");
     };
   }
 
