@@ -112,17 +112,6 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <!-- No program depends on this project, so it needs no POM for an earlier version. -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-install-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>relocation</id>
-            <phase>none</phase>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 </project>

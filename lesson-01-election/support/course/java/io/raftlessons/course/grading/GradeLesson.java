@@ -12,7 +12,6 @@ import io.raftlessons.course.grading.Score.Line;
 import io.raftlessons.course.lab.launcher.LastReport;
 import io.raftlessons.course.testrun.Grade;
 import io.raftlessons.course.testrun.Grade.State;
-import io.raftlessons.course.testrun.OnlySelected;
 import io.raftlessons.course.testrun.ShownCheck;
 import io.raftlessons.course.testrun.TestTimeLimit;
 import java.io.IOException;
@@ -154,7 +153,6 @@ public final class GradeLesson {
     if (exercise != null) {
       ExerciseId id = Assignment.knownId(exercise);
       if (!id.isOf(lesson)) {
-        OnlySelected.requireSelected("exercise " + id, id.owner().name());
         return GradeReport.ofText(true, List.of());
       }
     }
