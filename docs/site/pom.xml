@@ -3,8 +3,8 @@
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <!--
-    Only -Psite and -Dsite.sources add this module to the build, so a student downloads none of its
-    libraries. See README.md.
+    Only -Psite adds this module to the build, so a student downloads none of its libraries. See
+    README.md.
   -->
   <modelVersion>4.0.0</modelVersion>
   <parent>

@@ -40,8 +40,13 @@ import org.junit.jupiter.api.io.TempDir;
  * while the group serves clients. All servers share the JVM, so the size of its heap limits both
  * sides together.
  *
- * <p>{@code -Dlarge.bytes=} sets the size of the snapshot. With {@code -Plarge} it is 1 GiB, in a
- * heap of 256 MiB: {@code ./mvnw -q -Plarge -pl lesson-04-snapshots -am test}.
+ * <p>{@code -Dlarge.bytes=} sets the size of the snapshot. This command sends 1 GiB, in a heap of
+ * 256 MiB:
+ *
+ * <pre>{@code
+ * ./mvnw -q -pl lesson-04-snapshots -am test -Dtest=LargeSnapshotTest -Dlarge.bytes=1073741824 \
+ *   -Dtest.heap=256m -Dtest.jvmArgs=-XX:MaxDirectMemorySize=128m
+ * }</pre>
  */
 @Tag("slow")
 @Tag("release")

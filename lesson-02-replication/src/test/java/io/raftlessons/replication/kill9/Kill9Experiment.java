@@ -20,11 +20,12 @@ import org.junit.jupiter.api.io.TempDir;
  * store must open, contain every acknowledged record unchanged and without gaps, and accept further
  * records.
  *
- * <p>{@code ./mvnw -q -Pkill9 -pl lesson-02-replication -am test} prints a table. {@code
- * -Dkill9.stores=} selects stores by the names in {@link Kill9Store}, separated by commas. {@code
- * -Dkill9.trials=60} sets the number of processes per store. {@code -Dkill9.seed=1} determines how
- * long after its first acknowledgement each process is killed, at most 400 ms. {@code
- * -Dkill9.perAppend=1,100} sets the number of records per append; the values are used in turn.
+ * <p>{@code ./mvnw -q -Plong -pl lesson-02-replication -am test -Dtest=Kill9Experiment} prints a
+ * table. {@code -Dkill9.stores=} selects stores by the names in {@link Kill9Store}, separated by
+ * commas. {@code -Dkill9.trials=60} sets the number of processes per store. {@code -Dkill9.seed=1}
+ * determines how long after its first acknowledgement each process is killed, at most 400 ms.
+ * {@code -Dkill9.perAppend=1,100} sets the number of records per append; the values are used in
+ * turn.
  *
  * <p>The test fails if a single kill damages a store.
  *
