@@ -15,7 +15,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs the state machine on the apply loop. That loop has its own thread, so a slow state machine
  * cannot keep the server from processing the leader's messages. Batches that have waited for a busy
- * machine are merged, up to the {@link MergeLimit}.
+ * machine are merged, up to the {@link MergeLimit}. Queries, views and snapshots reach the machine
+ * between two batches.
+ *
+ * <p>Only the apply loop uses the fields. Their invariants hold between two tasks of that loop,
+ * until the machine has {@linkplain MachineGuard#hasEnded ended}.
  */
 final class Applier {
   /**
@@ -53,42 +57,44 @@ final class Applier {
   private final Consumer<Batch> done;
   private final MachineGuard guard;
   private final MergeLimit mergeLimit;
+  private final RestoreParts parts;
 
   /**
-   * Waiting reads, ordered by index, so that a read of an old index never waits for one of a newer
-   * index.
+   * The last entry that was applied, or the end of the last restored snapshot. Invariant: the
+   * machine's state is that of the log up to this entry. Only a durable machine that has resumed at
+   * a later checkpoint is {@linkplain MachineCursor#isAheadOf ahead} of it.
+   */
+  private LogStart lastApplied = LogStart.BEGINNING;
+
+  /** The last configuration entry up to {@link #lastApplied}; null if there is none. */
+  private @Nullable Entry configuration;
+
+  /**
+   * The committed entries after {@link #lastApplied} in the order of the log, with the views and
+   * snapshots at their places between them. Invariant: the queue is empty unless {@link
+   * #isRunPosted} is true or {@link #parts} is storing a part.
+   */
+  private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+
+  /** Whether the apply loop has a task that will run {@link #waiting} and serve {@link #reads}. */
+  private boolean isRunPosted;
+
+  /**
+   * The views that have left {@link #waiting} and cannot be taken yet. Invariant: the list is empty
+   * unless a restore is incomplete or the machine is ahead of {@link #lastApplied}.
+   */
+  private final List<ViewRequest> views = new ArrayList<>();
+
+  /**
+   * The waiting reads, ordered by index, so that a read of an old index never waits for one of a
+   * newer index. Invariant: each index is above {@link #lastApplied}, unless {@link #isRunPosted}
+   * is true.
    */
   private final PriorityQueue<Read> reads =
       new PriorityQueue<>(Comparator.comparingLong(Read::index).thenComparingLong(Read::sequence));
 
+  /** The sequence number of the newest read. Reads of the same index run in that order. */
   private long lastRead;
-  private LogStart lastApplied = LogStart.BEGINNING;
-  private @Nullable Entry configuration;
-
-  /**
-   * Stores the parts of a snapshot that a user restores (lesson 4). Without lesson 4 it is null.
-   */
-  private @Nullable Consumer<Entry> parts;
-
-  /**
-   * The part that is being stored, or null. While it is being stored, everything else waits in
-   * {@link #waiting}.
-   */
-  private @Nullable Entry part;
-
-  /** The tasks that wait to be merged, or for a part to be stored. */
-  private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
-
-  /** Whether the apply loop has a task that will run the newest entries in {@link #waiting}. */
-  private boolean isRunPosted;
-
-  /**
-   * Whether some parts of a restore are still missing. A view must wait for them, because it would
-   * not contain the restored state.
-   */
-  private boolean partsMissing;
-
-  private final List<ViewRequest> views = new ArrayList<>();
 
   /**
    * @param callNanos how long a call of the machine should take at most
@@ -105,6 +111,12 @@ final class Applier {
     this.done = done;
     this.guard = guard;
     mergeLimit = new MergeLimit(callNanos);
+    parts = new RestoreParts(loop, cursor, guard, this::partApplied, this::resume);
+  }
+
+  /** Returns the receiver of the entries of type {@code RESTORE}. May be called on any thread. */
+  RestoreParts parts() {
+    return parts;
   }
 
   /** Applies the next entries. May be called on any thread. */
@@ -123,10 +135,14 @@ final class Applier {
       loop.execute(
           () -> {
             isRunPosted = false;
-            runWaiting();
-            serveReads();
+            resume();
           });
     }
+  }
+
+  private void resume() {
+    runWaiting();
+    serveReads();
   }
 
   private void inOrder(Runnable task) {
@@ -138,7 +154,7 @@ final class Applier {
   }
 
   private void runWaiting() {
-    while (part == null && !waiting.isEmpty()) {
+    while (!parts.isStoring() && !waiting.isEmpty()) {
       waiting.remove().run();
     }
   }
@@ -188,85 +204,31 @@ final class Applier {
     }
   }
 
-  private void applyPart(Entry entry, List<Entry> behind) {
-    if (parts == null) {
-      guard.fail(new IllegalStateException("entry " + entry.getIndex() + " needs lesson 4"));
-      return;
-    }
-    part = entry;
+  private void applyPart(Entry part, List<Entry> behind) {
     if (!behind.isEmpty()) {
       waiting.addFirst(new Committed(behind));
     }
-    parts.accept(entry);
+    parts.store(part);
+  }
+
+  private void partApplied(Entry part) {
+    applied(new Batch(List.of(part), List.of(NOTHING)));
   }
 
   /** Applies entries that are not parts of a restore. */
   private void applyUpToPart(List<Entry> entries) {
     List<byte[]> results = resultsOfOneCall(entries);
     if (!results.isEmpty()) {
-      noteLast(entries);
-      done.accept(new Batch(entries, results));
-      resumeViews(); // the restore is complete, or a new leader has not continued it
+      parts.abandon(); // A new leader need not continue the restore of its predecessor.
+      applied(new Batch(entries, results));
     }
     serveReads();
   }
 
-  /**
-   * Registers the function that gets each part of a restore on the apply loop. Call this before
-   * anything is applied.
-   */
-  void onPart(Consumer<Entry> keeper) {
-    parts = keeper;
-  }
-
-  /**
-   * Notes that the current part is stored and that more parts follow. May be called on any thread.
-   */
-  void partKept() {
-    endPart(machine -> {}, true);
-  }
-
-  /**
-   * Notes that the current part was the last one, and sets the new state. May be called on any
-   * thread.
-   */
-  void restoreParts(MachineRestore state) {
-    endPart(state, false);
-  }
-
-  private void endPart(MachineRestore state, boolean more) {
-    loop.execute(
-        () -> {
-          Entry kept = part;
-          if (kept == null) {
-            state.discard();
-            return;
-          }
-          MachineGuard.Call restore =
-              () -> {
-                cursor.restore(kept.getIndex(), kept.getTerm(), state);
-                cursor.requireSameHistory(kept);
-              };
-          if (restoreNow(restore, state)) {
-            noteLast(List.of(kept));
-            done.accept(new Batch(List.of(kept), List.of(NOTHING)));
-            partsMissing = more;
-            if (!more) {
-              resumeViews();
-            }
-          }
-          part = null;
-          runWaiting();
-          serveReads();
-        });
-  }
-
-  /** Notes that no part of a restore is missing, and tries the waiting views again. */
-  private void resumeViews() {
-    partsMissing = false;
-    List<ViewRequest> requests = List.copyOf(views);
-    views.clear();
-    requests.forEach(this::viewNow);
+  private void applied(Batch batch) {
+    noteLast(batch.entries());
+    done.accept(batch);
+    retryViews();
   }
 
   private void noteLast(List<Entry> entries) {
@@ -288,18 +250,20 @@ final class Applier {
    *     not harmed, so the machine continues to apply entries
    */
   void view(Consumer<MachineView> taken, Consumer<Throwable> failed) {
-    ViewRequest request = new ViewRequest(taken, failed);
-    inOrder(
-        () -> {
-          if (partsMissing) {
-            views.add(request);
-          } else {
-            viewNow(request);
-          }
-        });
+    inOrder(() -> viewNow(new ViewRequest(taken, failed)));
+  }
+
+  private void retryViews() {
+    List<ViewRequest> requests = List.copyOf(views);
+    views.clear();
+    requests.forEach(this::viewNow);
   }
 
   private void viewNow(ViewRequest request) {
+    if (parts.isIncomplete()) {
+      views.add(request); // a snapshot here would let the log drop the first parts
+      return;
+    }
     if (cursor.isAheadOf(lastApplied.index())) {
       views.add(request); // the view would contain commands after its index
       return;
@@ -320,22 +284,15 @@ final class Applier {
   void restore(LogStart at, @Nullable Entry configuration, MachineRestore state, Runnable then) {
     inOrder(
         () -> {
-          if (restoreNow(() -> cursor.restore(at.index(), at.term(), state), state)) {
+          if (guard.replaceState(() -> cursor.restore(at.index(), at.term(), state), state)) {
             this.lastApplied = at;
             this.configuration = configuration;
+            parts.abandon();
             then.run();
-            resumeViews();
+            retryViews();
           }
           serveReads();
         });
-  }
-
-  /** Sets the state, or else frees it. Returns whether the machine goes on with that state. */
-  private boolean restoreNow(MachineGuard.Call restore, MachineRestore state) {
-    if (!guard.change(Kind.RESTORE, restore)) {
-      state.discard();
-    }
-    return !guard.hasEnded();
   }
 
   /**

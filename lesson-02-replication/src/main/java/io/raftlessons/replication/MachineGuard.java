@@ -82,6 +82,19 @@ public final class MachineGuard {
   }
 
   /**
+   * Makes a call that sets the state to {@code state}, or frees that state if the machine has
+   * ended.
+   *
+   * @return whether the machine goes on with that state
+   */
+  boolean replaceState(Call call, MachineRestore state) {
+    if (!change(Kind.RESTORE, call)) {
+      state.discard();
+    }
+    return !ended;
+  }
+
+  /**
    * Makes a call that only reads the state, so the machine goes on after a failure.
    *
    * @return false if the call was not made, because the machine has ended

@@ -170,7 +170,7 @@ class ApplierTest {
   private final List<String> kept = new ArrayList<>();
 
   private void keepParts() {
-    applier.onPart(entry -> kept.add("part " + entry.getIndex()));
+    applier.parts().onPart(entry -> kept.add("part " + entry.getIndex()));
   }
 
   private List<Long> applied() {
@@ -185,11 +185,11 @@ class ApplierTest {
     loop.runAll();
     assertThat(kept).containsExactly("part 2");
     assertThat(applied()).containsExactly(1L);
-    applier.partKept();
+    applier.parts().kept();
     loop.runAll();
     assertThat(kept).containsExactly("part 2", "part 3");
     assertThat(applied()).containsExactly(1L, 2L);
-    applier.restoreParts(machine -> kept.add("restored"));
+    applier.parts().keptLast(machine -> kept.add("restored"));
     loop.runAll();
     assertThat(kept).endsWith("restored");
     assertThat(applied()).containsExactly(1L, 2L, 3L, 4L, 5L);
@@ -230,13 +230,13 @@ class ApplierTest {
     applier.apply(List.of(part(1)));
     view();
     loop.runAll();
-    applier.partKept();
+    applier.parts().kept();
     loop.runAll();
     view();
     applier.apply(List.of(part(2)));
     loop.runAll();
     assertThat(kept).containsExactly("part 1", "part 2");
-    applier.restoreParts(machine -> {});
+    applier.parts().keptLast(machine -> {});
     loop.runAll();
     assertThat(kept).endsWith("part 2", "view at 2", "view at 2");
     assertThat(failures).isEmpty();
@@ -252,7 +252,7 @@ class ApplierTest {
     keepParts();
     applier.apply(List.of(part(1)));
     loop.runAll();
-    applier.partKept();
+    applier.parts().kept();
     view();
     loop.runAll();
     assertThat(kept).containsExactly("part 1");
