@@ -15,9 +15,6 @@ import java.util.Optional;
  * own disk have the same limit.
  */
 final class Admission {
-  /** The text of a refusal that ends when a quorum has answered the leader. */
-  static final String NO_LOG_TIME = "this leader waits for the clocks of a quorum";
-
   /**
    * Approximate memory that a caller takes while it waits for its entry to be applied, in bytes.
    */
@@ -117,7 +114,7 @@ final class Admission {
               + " bytes of committed commands");
     }
     if (!clock.isReady()) {
-      return refused(step, Reason.BUSY, NO_LOG_TIME);
+      return refused(step, Reason.BUSY, "this leader waits for the clocks of a quorum");
     }
     return gate.proposalRefused(step)
         .flatMap(closed -> refused(step, reason(closed.why()), closed.text()));

@@ -26,9 +26,6 @@ import org.slf4j.LoggerFactory;
  * It goes through the committed entries as always, and skips those that the machine has.
  */
 public final class MachineCursor {
-  /** The beginning of each refusal that concerns the machine's state, and not the directory. */
-  private static final String STORED_UP_TO = "the state machine has stored its state up to index ";
-
   private static final Logger LOG = LoggerFactory.getLogger(MachineCursor.class);
 
   private final StateMachine machine;
@@ -37,7 +34,7 @@ public final class MachineCursor {
   /** The checkpoint at the start or of the last restore. Only the apply loop changes it. */
   private volatile Checkpoint resumed;
 
-  /** Why the machine's state contradicts the group's log; null if no contradiction is known. */
+  /** The refusal to store because the state contradicts the group's log; null until it does. */
   private volatile @Nullable String divergence;
 
   /** Whether this server has passed a command or a snapshot to the machine. */
@@ -77,7 +74,7 @@ public final class MachineCursor {
     HardState state = stable.load();
     if (stored.index() > 0 && stored.directoryId() != state.getStorage()) {
       throw new IOException(
-          STORED_UP_TO
+          "the state machine has stored its state up to index "
               + stored.index()
               + " with another data directory: the directory was emptied or replaced, or the state"
               + " belongs to another server or group. Start the server with the directory and the"
@@ -85,10 +82,11 @@ public final class MachineCursor {
               + " remove this server, and add it with a new directory and an empty state. Keep the"
               + " old directory and the old state until a read at the leader shows all your data");
     }
-    if (state.getRefused().startsWith(refusalOf(stored))) {
+    RefusedState refused = RefusedState.parse(state.getRefused()).orElse(null);
+    if (RefusedState.at(stored).equals(refused)) {
       throw new IOException(state.getRefused());
     }
-    if (state.getRefused().startsWith(STORED_UP_TO)) { // the refused state was replaced
+    if (refused != null) { // the refused state was replaced
       state = state.toBuilder().clearRefused().build();
       stable.save(state);
     }
@@ -180,18 +178,19 @@ public final class MachineCursor {
   }
 
   private IllegalStateException diverged(String evidence) {
-    divergence =
-        refusalOf(resumed)
+    Checkpoint state = resumed;
+    String reason =
+        "the state machine has stored its state up to index "
+            + state.index()
+            + " of term "
+            + state.term()
+            + ", but "
             + evidence
             + ". The group has lost entries of that state, through recoverCluster or an old copy of"
             + " a data directory. Keep the state, which may be their only copy. To continue without"
             + " these entries, start the server with its directory and an empty state";
-    return new IllegalStateException(divergence);
-  }
-
-  /** Returns how the refusal of a state begins. Directories store this text, so keep its words. */
-  private static String refusalOf(Checkpoint state) {
-    return STORED_UP_TO + state.index() + " of term " + state.term() + ", but ";
+    divergence = RefusedState.at(state).refusal(reason);
+    return new IllegalStateException(reason);
   }
 
   /** Returns whether the machine has turned out to contain entries that the group has lost. */

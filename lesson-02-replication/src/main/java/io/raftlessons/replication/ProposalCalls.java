@@ -144,9 +144,7 @@ final class ProposalCalls {
       if (answer instanceof Proposal.Accepted accepted) {
         waitUntilApplied(accepted.index(), accepted.term(), future);
       } else if (answer instanceof Proposal.Refused refused) {
-        // Students' solutions for version 0.2 report the wait for log time only by a refusal.
-        awaitsLeader = refused.why().equals(Admission.NO_LOG_TIME);
-        if (awaitsLeader || (refused.reason() == Proposal.Reason.BUSY && deadline.isPresent())) {
+        if (refused.reason() == Proposal.Reason.BUSY && deadline.isPresent()) {
           return false;
         }
         future.fail(RaftException.of(refused));

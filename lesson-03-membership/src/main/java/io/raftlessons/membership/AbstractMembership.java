@@ -72,7 +72,7 @@ public abstract class AbstractMembership implements Membership, PeerListener {
   private final FollowerContactMonitor contacts;
 
   /** Is called with the id of a member whose message is dropped, and with the reason. */
-  private BiConsumer<String, String> ignoredMember = (member, why) -> {};
+  private BiConsumer<String, MemberRefusal> ignoredMember = (member, why) -> {};
 
   protected AbstractMembership(
       RaftConfig config,
@@ -486,7 +486,7 @@ public abstract class AbstractMembership implements Membership, PeerListener {
   private boolean isFromThisGroup(Step step, Envelope message, @Nullable Server sender) {
     boolean admitted = groups.admits(step, message, sender);
     if (!admitted && sender != null) {
-      ignoredMember.accept(sender.getId(), DiskRefusals.OTHER_GROUP);
+      ignoredMember.accept(sender.getId(), MemberRefusal.OTHER_GROUP);
     }
     return admitted;
   }
@@ -504,7 +504,7 @@ public abstract class AbstractMembership implements Membership, PeerListener {
     if (step.role() == Role.LEADER && ofThisTerm && disks.isFromItsAddress(message, ofThisTerm)) {
       refusals.judged(step, message, refused);
     }
-    refused.ifPresent(why -> ignoredMember.accept(sender.getId(), why));
+    refused.ifPresent(why -> ignoredMember.accept(sender.getId(), MemberRefusal.ofDisk(why)));
     return refused.isEmpty();
   }
 
@@ -565,7 +565,7 @@ public abstract class AbstractMembership implements Membership, PeerListener {
   }
 
   /** Sets the listener for messages of members that have another disk or another group. */
-  final void onIgnoredMember(BiConsumer<String, String> listener) {
+  final void onIgnoredMember(BiConsumer<String, MemberRefusal> listener) {
     ignoredMember = listener;
   }
 }

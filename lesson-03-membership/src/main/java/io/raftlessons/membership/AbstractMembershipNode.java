@@ -68,7 +68,7 @@ public abstract class AbstractMembershipNode extends AbstractReplicationNode {
    *     member, with the id of the member and the reason
    */
   protected AbstractMembershipNode(
-      ServerParts parts, Replica replica, Host host, BiConsumer<String, String> refusal) {
+      ServerParts parts, Replica replica, Host host, BiConsumer<String, MemberRefusal> refusal) {
     super(replica);
     this.parts = parts;
     this.replica = replica;

@@ -60,7 +60,7 @@ public final class CampaignLog implements StepObserver {
    * Why messages of members were ignored in the running campaign, by id. A member of another group
    * stays for one more campaign.
    */
-  private final Map<String, String> ignored = new TreeMap<>();
+  private final Map<String, MemberRefusal> ignored = new TreeMap<>();
 
   /** The ids of the members whose messages were ignored in the running campaign. */
   private final Set<String> ignoredInThisCampaign = new TreeSet<>();
@@ -109,7 +109,7 @@ public final class CampaignLog implements StepObserver {
     return message.hasPreVote() || message.hasRequestVote();
   }
 
-  private void noteIgnored(String member, String why) {
+  private void noteIgnored(String member, MemberRefusal why) {
     ignored.put(member, why);
     ignoredInThisCampaign.add(member);
   }
@@ -143,7 +143,7 @@ public final class CampaignLog implements StepObserver {
     campaigns++;
     answers.clear();
     // A server of another group never answers, and its own campaigns can be further apart.
-    ignored.values().removeIf(why -> !why.equals(DiskRefusals.OTHER_GROUP));
+    ignored.values().removeIf(why -> !why.isOfOtherGroup());
     ignored.keySet().retainAll(ignoredInThisCampaign);
     ignoredInThisCampaign.clear();
   }
@@ -173,7 +173,7 @@ public final class CampaignLog implements StepObserver {
   }
 
   private String advice(String self) {
-    if (ignored.containsValue(DiskRefusals.OTHER_GROUP)) {
+    if (ignored.values().stream().anyMatch(MemberRefusal::isOfOtherGroup)) {
       return "The servers come from different bootstraps, backups or recoveries. "
           + RefusalAdvice.TWO_SIDES;
     }

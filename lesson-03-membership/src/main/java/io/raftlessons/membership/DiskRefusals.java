@@ -19,9 +19,6 @@ import java.util.TreeMap;
  * #GRACE_TIMEOUTS}, and any accepted message of the member ends the suspicion.
  */
 final class DiskRefusals {
-  /** The reason for which a leader refuses a member with another group id. */
-  static final String OTHER_GROUP = "it belongs to another group";
-
   /**
    * For how many minimum election timeouts a member must send no accepted message before it is
    * reported. This is twice the time after which a leader considers a follower out of reach.
@@ -35,7 +32,7 @@ final class DiskRefusals {
    * @param latest when the latest of them arrived
    * @param late whether the latest is from the start that preceded the member's current one
    */
-  private record Suspicion(String why, long since, long latest, boolean late) {}
+  private record Suspicion(MemberRefusal why, long since, long latest, boolean late) {}
 
   /** The last two starts of a member from which messages were accepted; 0 for none. */
   private record Starts(long current, long previous) {}
@@ -45,7 +42,7 @@ final class DiskRefusals {
   private final Map<String, Starts> starts = new TreeMap<>();
 
   /** The reported members, each with the reason for which its latest message was refused. */
-  private final SortedMap<String, String> byMember = new TreeMap<>();
+  private final SortedMap<String, MemberRefusal> byMember = new TreeMap<>();
 
   DiskRefusals(RaftConfig config) {
     graceNanos = GRACE_TIMEOUTS * config.electionTimeoutNanos();
@@ -64,7 +61,7 @@ final class DiskRefusals {
           member, Envelope.newBuilder().setStorageRefused(refusalOf(message).setWhy(why.get())));
       boolean late =
           known != null && known.previous() != 0 && known.previous() == message.getLife();
-      suspect(step, member, why.get(), late);
+      suspect(step, member, MemberRefusal.ofDisk(why.get()), late);
       return;
     }
     if (known == null || known.current() != message.getLife()) {
@@ -92,13 +89,13 @@ final class DiskRefusals {
    */
   void ofAnotherGroup(Step step, String member) {
     if (starts.containsKey(member)) {
-      suspect(step, member, OTHER_GROUP, false);
+      suspect(step, member, MemberRefusal.OTHER_GROUP, false);
     } else {
-      report(step, member, OTHER_GROUP);
+      report(step, member, MemberRefusal.OTHER_GROUP);
     }
   }
 
-  private void suspect(Step step, String member, String why, boolean late) {
+  private void suspect(Step step, String member, MemberRefusal why, boolean late) {
     Suspicion before = suspicions.get(member);
     long since = before == null ? step.now() : before.since();
     suspicions.put(member, new Suspicion(why, since, step.now(), late));
@@ -117,7 +114,7 @@ final class DiskRefusals {
     }
   }
 
-  private void report(Step step, String member, String why) {
+  private void report(Step step, String member, MemberRefusal why) {
     if (!why.equals(byMember.put(member, why))) {
       emitRefusals(step);
     }

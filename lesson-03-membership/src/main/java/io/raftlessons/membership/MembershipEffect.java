@@ -67,7 +67,7 @@ public sealed interface MembershipEffect extends Effect {
    * @param byMember the reason for each refused member; empty when this server is no longer the
    *     leader
    */
-  record DisksRefused(SortedMap<String, String> byMember) implements MembershipEffect {}
+  record DisksRefused(SortedMap<String, MemberRefusal> byMember) implements MembershipEffect {}
 
   /**
    * Reports that the leader of another group has tried to add this server to its group. {@link

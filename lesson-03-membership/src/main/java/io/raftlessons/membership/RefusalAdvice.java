@@ -24,10 +24,13 @@ final class RefusalAdvice {
   private static final String RELEASED =
       "Remove this server from the group, and add it again with a new directory";
 
+  /** The words by which the refusals of those versions name a recovery as their reason. */
+  private static final String RELEASED_LEFT_OUT = "its group was recovered without this server";
+
   private RefusalAdvice() {}
 
   /** Returns a stored refusal with the advice of this version. */
   static String updated(String refusal) {
-    return refusal.replace(RELEASED, refusal.contains(LEFT_OUT) ? TWO_SIDES : OTHER_DISK);
+    return refusal.replace(RELEASED, refusal.contains(RELEASED_LEFT_OUT) ? TWO_SIDES : OTHER_DISK);
   }
 }

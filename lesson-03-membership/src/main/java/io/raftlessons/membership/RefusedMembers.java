@@ -5,6 +5,7 @@ import io.raftlessons.membership.MembershipEffect.OtherGroup;
 import io.raftlessons.replication.Replica;
 import java.util.Collections;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,7 +21,7 @@ public final class RefusedMembers {
    *
    * @param begun is called on the raft loop with each newly refused member and the reason
    */
-  public void observe(Replica replica, BiConsumer<String, String> begun) {
+  public void observe(Replica replica, BiConsumer<String, MemberRefusal> begun) {
     replica.on(
         OtherGroup.class,
         other ->
@@ -35,7 +36,9 @@ public final class RefusedMembers {
         DisksRefused.class,
         now -> {
           SortedMap<String, String> before = refused;
-          refused = Collections.unmodifiableSortedMap(now.byMember());
+          SortedMap<String, String> reasons = new TreeMap<>();
+          now.byMember().forEach((member, refusal) -> reasons.put(member, refusal.why()));
+          refused = Collections.unmodifiableSortedMap(reasons);
           now.byMember()
               .forEach(
                   (member, why) -> {
@@ -47,13 +50,13 @@ public final class RefusedMembers {
   }
 
   /** Logs what an operator has to do about a member whose disk is refused. */
-  public static void warn(String leader, String member, String why) {
+  public static void warn(String leader, String member, MemberRefusal why) {
     LOG.warn(
         "leader {} refuses the votes and acknowledgements of {}: {}. {}",
         leader,
         member,
         why,
-        why.equals(DiskRefusals.OTHER_GROUP) ? RefusalAdvice.TWO_SIDES : RefusalAdvice.OTHER_DISK);
+        why.isOfOtherGroup() ? RefusalAdvice.TWO_SIDES : RefusalAdvice.OTHER_DISK);
   }
 
   /** Returns the refused members with the reasons; empty if this server is not the leader. */

@@ -274,7 +274,7 @@ class DisksTest {
     assertThat(f.reports()).hasSize(1);
     passTimeouts(f, 20);
     assertThat(f.reports()).hasSize(1);
-    assertThat(f.reports().get(0).get("s3")).contains("restored to an older state");
+    assertThat(f.reports().get(0).get("s3").why()).contains("restored to an older state");
   }
 
   /** A virtual machine that is restored with its memory continues an earlier start. */

@@ -121,7 +121,7 @@ final class MembershipFixture {
   final Membership membership;
   final InmemLogStore store = new InmemLogStore();
   final ArrayDeque<LogWrite.WriteLog> unsynced = new ArrayDeque<>();
-  private final List<Map<String, String>> reports = new ArrayList<>();
+  private final List<Map<String, MemberRefusal>> reports = new ArrayList<>();
 
   /**
    * The configurations that were reported, oldest first, each as "latest index/committed index".
@@ -468,7 +468,7 @@ final class MembershipFixture {
   }
 
   /** Returns all reports about refused members that the operator has got, oldest first. */
-  List<Map<String, String>> reports() {
+  List<Map<String, MemberRefusal>> reports() {
     return reports;
   }
 

@@ -257,6 +257,27 @@ class DurableMachineTest {
         .withMessageContaining("has lost entries");
   }
 
+  /** The first refusal has the format of version 0.19. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "the state machine has stored its state up to index %d of term %d, but it has lost entries",
+        "any other words [checkpoint=%d/%d]"
+      })
+  void storedRefusalHoldsUntilTheDatabaseIsReplaced(String format) throws IOException {
+    startWithThreeCommands("s1");
+    group.kill("s1");
+    Checkpoint stored = database("s1").stored;
+    String refusal = format.formatted(stored.index(), stored.term());
+    Stores stores = group.stores("s1");
+    stores.stable.save(stores.stable.load().toBuilder().setRefused(refusal).build());
+    assertThatIOException().isThrownBy(() -> restart("s1")).withMessage(refusal);
+
+    databases.remove("s1");
+    restart("s1");
+    assertThat(database("s1").text()).isEqualTo(commands(3));
+  }
+
   @Rule("UN-73")
   @Bugs("S31-database")
   @Test

@@ -1,0 +1,24 @@
+package io.raftlessons.membership;
+
+import io.raftlessons.runtime.Internal;
+
+/**
+ * Why a server ignores the messages of a member.
+ *
+ * @param why the reason in words, for the operator
+ * @param isOfOtherGroup true if the member has another group id, and false if it has another disk
+ */
+@Internal
+public record MemberRefusal(String why, boolean isOfOtherGroup) {
+  static final MemberRefusal OTHER_GROUP = new MemberRefusal("it belongs to another group", true);
+
+  static MemberRefusal ofDisk(String why) {
+    return new MemberRefusal(why, false);
+  }
+
+  /** Returns the reason in words. */
+  @Override
+  public String toString() {
+    return why;
+  }
+}
