@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * that has several chains. The loop {@code apply} owns the state.
  */
 final class RegionalChains {
-  private static final String ADVICE = "See 'Regional digits' in docs/reference/older-versions.md";
+  private static final String ADVICE = "See 'Regional digits' in docs/reference/formats.md";
 
   private static final String SECOND_LOG =
       "an earlier version has overlooked the log of a partition and begun a second one, so confirmed records of the older log may be missing. "
