@@ -87,7 +87,10 @@ public final class ShopChecker {
     return story.play(this::newShop, line -> {});
   }
 
-  /** Only the shop knows its commands, so the logs are parts of one that a story has produced. */
+  /**
+   * Checks that replicas of the shop reach the same state. The checker cannot invent the shop's
+   * commands, so it records the log of a random story, and gives the replicas prefixes of that log.
+   */
   private Optional<ShopFailure> checkReplicas() {
     List<Command> log = new ArrayList<>();
     Script script =

@@ -62,8 +62,9 @@ public final class S3ObjectStore implements ObjectStore {
   private final boolean signsChunks;
 
   /**
-   * The same bucket for uploads that are signed as a whole; null if this is such a store, or if the
-   * endpoint uses TLS. Some stores refuse signed chunks, and s3proxy refuses large uploads without.
+   * A client for the same bucket that signs each upload as a whole; null if this store signs that
+   * way, or if the endpoint uses TLS. Both ways are needed: some servers refuse an upload in signed
+   * chunks, and s3proxy refuses a large upload that is signed as a whole.
    */
   private final @Nullable S3ObjectStore unchunked;
 
