@@ -133,9 +133,6 @@ public final class NodeMetrics implements AutoCloseable {
       archiveCounter(
           "copied", "snapshots that this node has uploaded", node, ArchiveStatus::uploads);
       archiveCounter("failed", "failed attempts of this node", node, ArchiveStatus::failures);
-      // Existing dashboards may read these two counters under their older names, as gauges.
-      archive("copies", "snapshots that this node has uploaded", node, ArchiveStatus::uploads);
-      archive("failures", "failed attempts of this node", node, ArchiveStatus::failures);
       archive(
           "lag.seconds",
           "age of the oldest write that it lacks; 0 if it lacks none",

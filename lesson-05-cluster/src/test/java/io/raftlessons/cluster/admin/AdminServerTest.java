@@ -129,7 +129,6 @@ class AdminServerTest {
     assertThat(body.path("archive").path("problem").asString()).isEqualTo("no answer");
     assertThat(send("GET", "/metrics").body())
         .containsPattern("raft_snapshot_archive_up\\{[^}]*} 0.0")
-        .containsPattern("raft_snapshot_archive_failures\\{[^}]*} 5.0")
         .contains("# TYPE raft_snapshot_archive_failed_total counter")
         .containsPattern("raft_snapshot_archive_failed_total\\{[^}]*} 5.0")
         .containsPattern("raft_snapshot_index\\{[^}]*} 40.0");
