@@ -17,7 +17,7 @@ import java.util.List;
  * not use random numbers, the order of a hash table, or any clock except the time of the command.
  *
  * <p>One loop calls {@link #apply}, {@link #snapshot} and {@link #restore}, so there are never two
- * calls at the same time. The queries of {@link ReplicationNode#read} run on the same loop.
+ * calls at the same time. The queries of {@code read} run on the same loop.
  *
  * <p>The machine must be empty at each start of its server. A machine that keeps its state, for
  * example in a database, implements {@link DurableStateMachine}. The builder refuses a machine in
@@ -36,7 +36,7 @@ public interface StateMachine {
    * @param timeMillis the log time. It is the same on every server, and never lower than that of an
    *     earlier command
    * @param data the proposed command; must not be changed
-   * @param extensions additional data from {@link AbstractReplicationNode#applyLog}; usually empty
+   * @param extensions additional data from {@code applyLog}; usually empty
    */
   record Command(long index, long timeMillis, byte[] data, byte[] extensions) {
     private static final byte[] NONE = new byte[0];

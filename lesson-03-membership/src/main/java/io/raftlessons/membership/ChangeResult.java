@@ -5,8 +5,7 @@ import io.raftlessons.wire.Configuration;
 /**
  * The result of a successful change of the configuration. If nothing had to change, it is only what
  * the asked server believes as the leader. If that server was deposed and does not know it, the
- * group may have another configuration. To exclude this, call {@link MembershipNode#verifyLeader}
- * afterwards.
+ * group may have another configuration. To exclude this, call {@code verifyLeader} afterwards.
  *
  * @param index the log index of the configuration with the change. Use it as the prevIndex of the
  *     next change

@@ -9,16 +9,15 @@ import java.util.SortedMap;
  */
 public sealed interface MembershipEffect extends Effect {
   /**
-   * Reports that the newest or the committed configuration has changed. {@link
-   * AbstractMembershipNode} passes the members to the transport and to the observers.
+   * Reports that the newest or the committed configuration has changed. {@link MembershipCalls}
+   * passes the members to the transport and to the observers.
    */
   record ConfigurationChanged(
       Configuration latest, long latestIndex, Configuration committed, long committedIndex)
       implements MembershipEffect {}
 
   /**
-   * Reports that a change has succeeded. {@link AbstractMembershipNode} completes the caller's
-   * future.
+   * Reports that a change has succeeded. {@link MembershipCalls} completes the caller's future.
    *
    * @param index the log index of the configuration with the change
    * @param logged false if nothing had to change
@@ -27,8 +26,8 @@ public sealed interface MembershipEffect extends Effect {
       implements MembershipEffect, Effect.Answer {}
 
   /**
-   * Reports that a change was not made, or only partly. {@link AbstractMembershipNode} fails the
-   * caller's future.
+   * Reports that a change was not made, or only partly. {@link MembershipCalls} fails the caller's
+   * future.
    *
    * @param index the log index of the configuration to which {@code reached} refers; 0 if none
    * @param leader the id of the leader; "" if unknown
@@ -39,14 +38,14 @@ public sealed interface MembershipEffect extends Effect {
 
   /**
    * Reports that a transfer has ended the leadership of this server: the server has seen a higher
-   * term, or it has left on purpose after its TimeoutNow to the target. {@link
-   * AbstractMembershipNode} completes the caller's future.
+   * term, or it has left on purpose after its TimeoutNow to the target. {@link MembershipCalls}
+   * completes the caller's future.
    */
   record TransferDone(long requestId) implements MembershipEffect, Effect.Answer {}
 
   /**
    * Reports that a leadership transfer was refused or has timed out, or that this server has lost
-   * its quorum during the transfer. {@link AbstractMembershipNode} fails the caller's future.
+   * its quorum during the transfer. {@link MembershipCalls} fails the caller's future.
    */
   record TransferFailed(long requestId, Reason reason, String why, String leader)
       implements MembershipEffect, Effect.Answer {}

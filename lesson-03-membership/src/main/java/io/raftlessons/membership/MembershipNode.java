@@ -4,6 +4,7 @@ import io.raftlessons.core.RaftConfig;
 import io.raftlessons.core.StepObserver;
 import io.raftlessons.election.Election;
 import io.raftlessons.election.ReferenceElection;
+import io.raftlessons.replication.AbstractReplicationNode;
 import io.raftlessons.replication.LogStart;
 import io.raftlessons.replication.LogStore;
 import io.raftlessons.replication.MachineCursor;
@@ -19,11 +20,21 @@ import io.raftlessons.runtime.Transport;
 import io.raftlessons.wire.Configuration;
 import io.raftlessons.wire.HardState;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
-/** A server of a group whose members can change: lessons 1 to 3. */
-public final class MembershipNode extends AbstractMembershipNode {
+/**
+ * A server of a group whose members can change: lessons 1 to 3. It passes the calls of this lesson
+ * to {@link MembershipCalls}, which describes them.
+ */
+public final class MembershipNode extends AbstractReplicationNode {
   /**
    * The settings and parts of a server. {@link #reference} returns the reference parts, and a
    * student replaces one of them.
@@ -73,6 +84,13 @@ public final class MembershipNode extends AbstractMembershipNode {
     }
   }
 
+  private final MembershipCalls membership;
+
+  private MembershipNode(Replica replica, MembershipCalls membership) {
+    super(replica);
+    this.membership = membership;
+  }
+
   /**
    * Reads the stores and starts a server. Call this on the I/O loop, or before anything runs there.
    * If the log contains no configuration, the server waits until it is bootstrapped or added to a
@@ -110,13 +128,77 @@ public final class MembershipNode extends AbstractMembershipNode {
             stored,
             cursor,
             host);
-    MembershipNode node = new MembershipNode(parts, replica, host);
+    MembershipCalls membership = new MembershipCalls(parts, replica, host, (member, why) -> {});
     replica.start();
-    return node;
+    return new MembershipNode(replica, membership);
   }
 
-  private MembershipNode(ServerParts parts, Replica replica, Host host) {
-    super(parts, replica, host, (member, why) -> {});
+  public CompletableFuture<@Nullable Void> bootstrapCluster(Configuration first) {
+    return membership.bootstrapCluster(first);
+  }
+
+  public CompletableFuture<ChangeResult> addVoter(
+      String id, String address, long prevIndex, Duration timeout) {
+    return membership.addVoter(id, address, prevIndex, timeout);
+  }
+
+  public CompletableFuture<ChangeResult> addNonvoter(
+      String id, String address, long prevIndex, Duration timeout) {
+    return membership.addNonvoter(id, address, prevIndex, timeout);
+  }
+
+  public CompletableFuture<ChangeResult> demoteVoter(String id, long prevIndex, Duration timeout) {
+    return membership.demoteVoter(id, prevIndex, timeout);
+  }
+
+  public CompletableFuture<ChangeResult> removeServer(String id, long prevIndex, Duration timeout) {
+    return membership.removeServer(id, prevIndex, timeout);
+  }
+
+  public ConfigurationStatus getConfiguration() {
+    return membership.getConfiguration();
+  }
+
+  public CompletableFuture<@Nullable Void> leadershipTransfer() {
+    return membership.leadershipTransfer();
+  }
+
+  public CompletableFuture<@Nullable Void> leadershipTransferToServer(String id) {
+    return membership.leadershipTransferToServer(id);
+  }
+
+  public CompletableFuture<List<MemberStatus>> members() {
+    return membership.members();
+  }
+
+  public SortedMap<String, String> refusedMembers() {
+    return membership.refusedMembers();
+  }
+
+  public Runnable registerObserver(Consumer<Observation> observer) {
+    return membership.registerObserver(observer);
+  }
+
+  public LeaderNotification leaderNotification() {
+    return membership.leaderNotification();
+  }
+
+  public CompletableFuture<Long> readIndex(ReadLevel level) {
+    return membership.readIndex(level);
+  }
+
+  public <T extends @Nullable Object> CompletableFuture<T> read(
+      ReadLevel level, Supplier<T> query) {
+    return membership.read(level, query);
+  }
+
+  public CompletableFuture<@Nullable Void> shutdownGracefully() {
+    return membership.shutdownGracefully(this::shutdown);
+  }
+
+  @Override
+  public Map<String, String> stats() {
+    return membership.stats();
   }
 
   /**

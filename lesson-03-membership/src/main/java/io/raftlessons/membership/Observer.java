@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stores observations until a thread of the caller takes them, like HashiCorp's non-blocking
- * Observer. If there is no room, an observation is dropped and counted. Pass this object to {@link
- * MembershipNode#registerObserver}. Thread-safe.
+ * Observer. If there is no room, an observation is dropped and counted. Pass this object to {@code
+ * registerObserver}. Thread-safe.
  */
 public final class Observer implements Consumer<Observation> {
   private final int capacity;

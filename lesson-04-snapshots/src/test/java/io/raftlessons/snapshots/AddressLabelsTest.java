@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftlessons.core.RaftConfig;
 import io.raftlessons.core.Role;
-import io.raftlessons.membership.AbstractMembershipNode;
 import io.raftlessons.membership.ChangeResult;
 import io.raftlessons.membership.Configurations;
+import io.raftlessons.membership.MembershipCalls;
 import io.raftlessons.runtime.CapturedLog;
 import io.raftlessons.runtime.TcpOptions;
 import io.raftlessons.runtime.TcpTransport;
@@ -35,7 +35,7 @@ class AddressLabelsTest {
 
   @TempDir Path directory;
 
-  @AutoClose private final CapturedLog log = new CapturedLog(AbstractMembershipNode.class);
+  @AutoClose private final CapturedLog log = new CapturedLog(MembershipCalls.class);
   @AutoClose private final TcpTransport ofA = transport("a");
   @AutoClose private final TcpTransport ofB = transport("b");
 

@@ -1,15 +1,11 @@
 package io.raftlessons.membership.script;
 
-import io.raftlessons.membership.AbstractMembershipNode;
 import io.raftlessons.membership.ChangeResult;
 import io.raftlessons.membership.MembershipException;
-import io.raftlessons.replication.Applied;
 import io.raftlessons.replication.script.LogServer;
 import io.raftlessons.replication.sim.LogChecks;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,30 +21,22 @@ public abstract class GroupServer extends LogServer {
     super(told, checks);
   }
 
-  /** Returns the server that was started last. */
-  protected abstract AbstractMembershipNode running();
+  protected abstract CompletableFuture<ChangeResult> askToAdd(String id);
 
-  @Override
-  protected CompletableFuture<Applied> apply(byte[] command) {
-    return running().apply(command);
-  }
+  protected abstract CompletableFuture<ChangeResult> askToRemove(String id);
 
-  @Override
-  protected CompletableFuture<String> ask(Supplier<String> query) {
-    return running().read(query);
-  }
+  protected abstract CompletableFuture<@Nullable Void> askToTransfer(String id);
 
   void addVoter(String id) {
-    answer("add " + id, running().addVoter(id, id, 0, Duration.ZERO));
+    answer("add " + id, askToAdd(id));
   }
 
   void remove(String id) {
-    answer("remove " + id, running().removeServer(id, 0, Duration.ZERO));
+    answer("remove " + id, askToRemove(id));
   }
 
   void transfer(String id) {
-    running()
-        .leadershipTransferToServer(id)
+    askToTransfer(id)
         .whenComplete(
             (done, failure) ->
                 traceOutcome("transfer to " + id, failure == null ? "done" : outcome(failure)));

@@ -4,10 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import io.raftlessons.core.RaftConfig;
 import io.raftlessons.election.ElectionParts;
+import io.raftlessons.membership.ChangeResult;
 import io.raftlessons.membership.Configurations;
 import io.raftlessons.membership.MembershipNode;
 import io.raftlessons.membership.MembershipParts;
 import io.raftlessons.membership.ReadOptions;
+import io.raftlessons.replication.Applied;
 import io.raftlessons.replication.InmemLogStore;
 import io.raftlessons.replication.ReplicationParts;
 import io.raftlessons.replication.SharedWallClock;
@@ -20,10 +22,13 @@ import io.raftlessons.wire.Configuration;
 import io.raftlessons.wire.Entry;
 import io.raftlessons.wire.HardState;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -117,7 +122,31 @@ final class MembershipServer extends GroupServer {
   }
 
   @Override
-  protected MembershipNode running() {
+  protected CompletableFuture<Applied> apply(byte[] command) {
+    return running().apply(command);
+  }
+
+  @Override
+  protected CompletableFuture<String> ask(Supplier<String> query) {
+    return running().read(query);
+  }
+
+  @Override
+  protected CompletableFuture<ChangeResult> askToAdd(String id) {
+    return running().addVoter(id, id, 0, Duration.ZERO);
+  }
+
+  @Override
+  protected CompletableFuture<ChangeResult> askToRemove(String id) {
+    return running().removeServer(id, 0, Duration.ZERO);
+  }
+
+  @Override
+  protected CompletableFuture<@Nullable Void> askToTransfer(String id) {
+    return running().leadershipTransferToServer(id);
+  }
+
+  private MembershipNode running() {
     return requireNonNull(node);
   }
 }

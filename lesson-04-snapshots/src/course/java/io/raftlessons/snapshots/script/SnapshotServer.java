@@ -6,8 +6,10 @@ import io.raftlessons.core.Effects;
 import io.raftlessons.core.RaftConfig;
 import io.raftlessons.core.RaftCore;
 import io.raftlessons.core.StepObserver;
+import io.raftlessons.membership.ChangeResult;
 import io.raftlessons.membership.Configurations;
 import io.raftlessons.membership.script.GroupServer;
+import io.raftlessons.replication.Applied;
 import io.raftlessons.replication.InmemLogStore;
 import io.raftlessons.replication.ReplicationParts;
 import io.raftlessons.replication.SharedWallClock;
@@ -26,7 +28,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A server of lesson 4. It takes a snapshot only when a command asks for one. */
@@ -96,7 +100,31 @@ final class SnapshotServer extends GroupServer {
   }
 
   @Override
-  protected Raft running() {
+  protected CompletableFuture<Applied> apply(byte[] command) {
+    return running().apply(command);
+  }
+
+  @Override
+  protected CompletableFuture<String> ask(Supplier<String> query) {
+    return running().read(query);
+  }
+
+  @Override
+  protected CompletableFuture<ChangeResult> askToAdd(String id) {
+    return running().addVoter(id, id, 0, Duration.ZERO);
+  }
+
+  @Override
+  protected CompletableFuture<ChangeResult> askToRemove(String id) {
+    return running().removeServer(id, 0, Duration.ZERO);
+  }
+
+  @Override
+  protected CompletableFuture<@Nullable Void> askToTransfer(String id) {
+    return running().leadershipTransferToServer(id);
+  }
+
+  private Raft running() {
     return requireNonNull(raft);
   }
 

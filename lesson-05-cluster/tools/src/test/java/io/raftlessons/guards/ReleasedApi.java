@@ -79,8 +79,6 @@ final class ReleasedApi {
       return classes.stream()
           .map(entry -> entry.getName().replace('/', '.'))
           .map(name -> name.substring(ROOT.length(), name.length() - ".class".length()))
-          .filter(name -> !name.startsWith("emptypage.replica.Replica")) // no guide has a use of it
-          .filter(name -> !name.equals("replication.Replica")) // the guides use only its Indexes
           .toList();
     }
   }

@@ -101,10 +101,10 @@ class ReleasedApiTest {
 
   @Test
   void removedMethodIsReported() throws Exception {
-    CtClass raft = api.released("snapshots.Raft");
-    raft.addMethod(CtNewMethod.make("public void removed() {}", raft));
-    assertThat(api.problems(List.of("snapshots.Raft")))
-        .containsExactly("snapshots.Raft#removed METHOD_REMOVED");
+    CtClass config = api.released("snapshots.SnapshotConfig");
+    config.addMethod(CtNewMethod.make("public void removed() {}", config));
+    assertThat(api.problems(List.of("snapshots.SnapshotConfig")))
+        .containsExactly("snapshots.SnapshotConfig#removed METHOD_REMOVED");
   }
 
   @Test
@@ -125,9 +125,9 @@ class ReleasedApiTest {
 
   @Test
   void newMethodWithABodyIsNotReported() throws Exception {
-    CtClass raft = api.released("snapshots.Raft");
-    raft.removeMethod(raft.getDeclaredMethod("restore"));
-    assertThat(api.problems(List.of("snapshots.Raft"))).isEmpty();
+    CtClass config = api.released("snapshots.SnapshotConfig");
+    config.removeMethod(config.getDeclaredMethod("withThreshold"));
+    assertThat(api.problems(List.of("snapshots.SnapshotConfig"))).isEmpty();
   }
 
   @Test

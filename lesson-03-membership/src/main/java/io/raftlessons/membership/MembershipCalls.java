@@ -7,13 +7,13 @@ import io.raftlessons.membership.MembershipEffect.ChangeFailed;
 import io.raftlessons.membership.MembershipEffect.ConfigurationChanged;
 import io.raftlessons.membership.MembershipEffect.TransferDone;
 import io.raftlessons.membership.MembershipEffect.TransferFailed;
-import io.raftlessons.replication.AbstractReplicationNode;
 import io.raftlessons.replication.OpenCalls;
 import io.raftlessons.replication.RaftException;
 import io.raftlessons.replication.Replica;
 import io.raftlessons.replication.Replication;
 import io.raftlessons.replication.ServerFuture;
 import io.raftlessons.runtime.Host;
+import io.raftlessons.runtime.Internal;
 import io.raftlessons.wire.Configuration;
 import io.raftlessons.wire.Server;
 import java.time.Duration;
@@ -34,22 +34,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The calls that every server of a group with changing members offers. The servers of lessons 3 and
- * 4 extend this class. All methods are thread-safe. Futures complete on the host's callbacks
- * executor.
- *
- * <p>The calls are those of HashiCorp's library, with these differences:
- *
- * <ul>
- *   <li>{@code addVoter} lets a server catch up before it gets its vote.
- *   <li>{@code prevIndex} is usable, because {@link #getConfiguration} returns the correct index.
- *   <li>A timeout covers the whole call, and its exception says how far the change came.
- *   <li>A change without an effect is answered without a log entry.
- *   <li>An {@link #addVoter} that repeats an open call shares the result of that call.
- * </ul>
+ * Carries out the calls that lesson 3 adds to a {@link Replica}: changes of the members, transfers
+ * of the leadership, reads on any member, and observers. It passes each call to its part on the
+ * raft loop, and completes the caller's future when the part reports the result. All methods are
+ * thread-safe. Futures complete on the host's callbacks executor.
  */
-public abstract class AbstractMembershipNode extends AbstractReplicationNode {
-  private static final Logger LOG = LoggerFactory.getLogger(AbstractMembershipNode.class);
+@Internal
+public final class MembershipCalls {
+  private static final Logger LOG = LoggerFactory.getLogger(MembershipCalls.class);
 
   private final ServerParts parts;
   private final Replica replica;
@@ -63,13 +55,12 @@ public abstract class AbstractMembershipNode extends AbstractReplicationNode {
   private volatile ConfigurationStatus configuration;
 
   /**
-   * @param replica runs these parts. The subclass starts it when the constructors have ended
+   * @param replica runs these parts. The caller starts it after this constructor
    * @param refusal is called on the raft loop when this leader begins to refuse the disk of a
    *     member, with the id of the member and the reason
    */
-  protected AbstractMembershipNode(
+  public MembershipCalls(
       ServerParts parts, Replica replica, Host host, BiConsumer<String, MemberRefusal> refusal) {
-    super(replica);
     this.parts = parts;
     this.replica = replica;
     changes = new OpenCalls<>(replica);
@@ -78,7 +69,7 @@ public abstract class AbstractMembershipNode extends AbstractReplicationNode {
     lastTransfer = new LastTransfer(replica, parts.membership());
     configuration = ConfigurationStatus.of(parts.history());
     transport = new GuardedTransport(host.transport());
-    host.transport().leadership(() -> state() == Role.LEADER);
+    host.transport().leadership(() -> replica.status().role() == Role.LEADER);
     warnOfNewAddresses(Configuration.getDefaultInstance(), configuration.latest());
     transport.members(configuration.latest());
     if (parts.membership() instanceof AbstractMembership membership) {
@@ -145,14 +136,7 @@ public abstract class AbstractMembershipNode extends AbstractReplicationNode {
     observers.configuration(changed.latest());
   }
 
-  /**
-   * Writes the first configuration of a running server that has no state.
-   *
-   * @return a future that completes when the configuration is on disk. It fails with a {@link
-   *     MembershipException} with the reason INVALID in these cases: the configuration is invalid,
-   *     this server is not one of its voters, or the server already has a state. After {@link
-   *     RaftException.Shutdown}, the disk may or may not have the configuration
-   */
+  /** Writes the first configuration of a running server that has no state. */
   public CompletableFuture<@Nullable Void> bootstrapCluster(Configuration first) {
     Objects.requireNonNull(first, "first");
     return bootstraps.make(
@@ -187,60 +171,28 @@ public abstract class AbstractMembershipNode extends AbstractReplicationNode {
   }
 
   /**
-   * Makes a server a voter. A new server or a nonvoter first gets the log, and then its vote when
-   * it has caught up (thesis 4.2.1). If the server is a voter already, only its address changes. If
-   * nothing has to change, the answer is only what this leader believes; see {@link ChangeResult}.
+   * Makes a server a voter, after it has caught up (thesis 4.2.1).
    *
-   * <p>A call that repeats an open one gets the same result, but has its own timeout. While a
-   * server is being added, {@link #removeServer} ends the addition, and any other change of that
-   * server fails with INVALID.
-   *
-   * <p>Before it changes the address of a member, the leader asks who answers there. The call fails
-   * with INVALID and changes nothing if that is another server with the member's id: one with
-   * another disk, or a second process while the member runs. If nobody answers, the address
-   * changes. So start a new server before you add it.
-   *
-   * @param address the "host:port" of the server. If the transport cannot use it, this server logs
-   *     a warning, because the program may still give the transport the real address. But the call
-   *     fails with INVALID if it would move a member from a usable address to such an address
-   * @param prevIndex the log index of the configuration on which the caller bases the change. If it
-   *     is not the newest one, the call fails with CONFLICT. 0 accepts any configuration. This is
-   *     checked for the first log entry of the change, but not for the later entry that gives the
-   *     server its vote
-   * @param timeout the longest time for the whole change; zero for no limit. An entry that is in
-   *     the log by then may still be committed
-   * @return a future that fails with a {@link RaftException}. A {@link MembershipException} says
-   *     how far the change came
+   * @param prevIndex the log index of the configuration that the caller expects; 0 for any
+   * @param timeout the longest time for the whole change; zero for no limit
    */
   public CompletableFuture<ChangeResult> addVoter(
       String id, String address, long prevIndex, Duration timeout) {
     return change(new Change.AddVoter(id, address), prevIndex, timeout);
   }
 
-  /**
-   * Adds a server that gets the log but does not vote. A voter keeps its vote. Parameters and
-   * errors are those of {@link #addVoter}.
-   */
+  /** Adds a server that gets the log but does not vote. A voter keeps its vote. */
   public CompletableFuture<ChangeResult> addNonvoter(
       String id, String address, long prevIndex, Duration timeout) {
     return change(new Change.AddNonvoter(id, address), prevIndex, timeout);
   }
 
-  /**
-   * Takes away the vote of a server, which still gets the log. Until that server knows that the
-   * change is committed, it may still be elected, and then leads only until it has committed the
-   * change. Parameters and errors are those of {@link #addVoter}.
-   */
+  /** Takes away the vote of a server, which still gets the log. */
   public CompletableFuture<ChangeResult> demoteVoter(String id, long prevIndex, Duration timeout) {
     return change(new Change.DemoteVoter(id), prevIndex, timeout);
   }
 
-  /**
-   * Removes a server. A leader that removes itself leads until the change is committed, and then
-   * steps down. The caller must shut it down, but only after a success: if the call fails, the
-   * server may stay a member. Parameters and errors are those of {@link #addVoter}. If the server
-   * is not a member, the answer is only what this leader believes.
-   */
+  /** Removes a server. A leader that removes itself leads until the change is committed. */
   public CompletableFuture<ChangeResult> removeServer(String id, long prevIndex, Duration timeout) {
     return change(new Change.RemoveServer(id), prevIndex, timeout);
   }
@@ -260,21 +212,7 @@ public abstract class AbstractMembershipNode extends AbstractReplicationNode {
     return configuration;
   }
 
-  /**
-   * Transfers leadership to the voter with the most complete log (thesis 3.10). The leader refuses
-   * proposals during the transfer. It prefers voters that it has heard within an election timeout,
-   * and among equal logs the one that it has heard last.
-   *
-   * <p>The future completes when this server has stepped down for a higher term. Usually that is
-   * the target's election, but this server does not know the winner yet. A leader that must leave
-   * anyway, because it was removed or its disk hangs, does not wait for that term. Its future
-   * completes when it has told the target to campaign.
-   *
-   * @return a future that fails with a {@link RaftException}. A {@link MembershipException} has the
-   *     reason LEADERSHIP_LOST if this server has stepped down for want of a quorum, and TIMEOUT if
-   *     it still leads after an election timeout. In both cases, a late message can still make the
-   *     target the leader
-   */
+  /** Transfers leadership to the voter with the most complete log (thesis 3.10). */
   public CompletableFuture<@Nullable Void> leadershipTransfer() {
     return transfer("");
   }
@@ -292,11 +230,7 @@ public abstract class AbstractMembershipNode extends AbstractReplicationNode {
         new ServerFuture<>(replica), (step, id) -> parts.membership().transfer(step, id, target));
   }
 
-  /**
-   * Returns the members as this leader sees them, in the order of the configuration.
-   *
-   * @return a future that fails with a {@link RaftException}
-   */
+  /** Returns the members as this leader sees them, in the order of the configuration. */
   public CompletableFuture<List<MemberStatus>> members() {
     return ask(this::members);
   }
@@ -306,7 +240,7 @@ public abstract class AbstractMembershipNode extends AbstractReplicationNode {
       throw new RaftException.NotLeader(step.leader());
     }
     Replication replication = parts.replication();
-    long last = indexes().lastLogIndex();
+    long last = replica.indexes().lastLogIndex();
     List<MemberStatus> members = new ArrayList<>();
     for (Server server : parts.history().latest().getServersList()) {
       String id = server.getId();
@@ -323,23 +257,12 @@ public abstract class AbstractMembershipNode extends AbstractReplicationNode {
     return members;
   }
 
-  /**
-   * Returns the members whose votes and acknowledgements this leader refuses, with the reasons. The
-   * disk of such a member is not the one with which it joined, or it was restored to an older
-   * state. Empty if this server is not the leader.
-   */
+  /** Returns the members whose disks this leader refuses, with the reasons. */
   public SortedMap<String, String> refusedMembers() {
     return refused.byMember();
   }
 
-  /**
-   * Registers an observer that gets all changes from now on, in order. If it throws an exception,
-   * the host logs it. While the observer is blocked, it gets no further changes. {@link Observer}
-   * stores them so that your own thread can read them. If the server has already stopped by itself,
-   * the observer gets a {@link Observation.RaftState} with that failure.
-   *
-   * @return a task that removes the observer
-   */
+  /** Registers an observer of all later changes, and returns a task that removes it. */
   public Runnable registerObserver(Consumer<Observation> observer) {
     return observers.register(observer);
   }
@@ -349,43 +272,28 @@ public abstract class AbstractMembershipNode extends AbstractReplicationNode {
     return observers.leaderNotification();
   }
 
-  /**
-   * Returns an index for a read with the consistency of {@code level}. The future completes when
-   * this server's state machine has applied everything up to that index. This works on any member
-   * of the group, voter or not.
-   *
-   * <p>The call has no timeout, so set one with {@link CompletableFuture#orTimeout}. This is
-   * necessary because a server that was removed may never answer; see {@link ReadLevel}.
-   *
-   * @return a future that fails with a {@link RaftException}. It is NotLeader if there is no leader
-   *     to ask or this server is not a member, and LeadershipLost if the leader changed during the
-   *     call. A failed call has no effect
-   */
+  /** Returns the index of a read of this level, when the state machine has reached it. */
   public CompletableFuture<Long> readIndex(ReadLevel level) {
     return replica.readIndex((step, id) -> parts.reads().read(step, id, level));
   }
 
-  /**
-   * Runs a query on the state machine like {@link #read(Supplier)}, but on any member and with the
-   * consistency of {@code level}. Like {@link #readIndex(ReadLevel)}, the call has no timeout.
-   */
+  /** Runs a query on the apply loop with the consistency of {@code level}. */
   public <T extends @Nullable Object> CompletableFuture<T> read(
       ReadLevel level, Supplier<T> query) {
     return replica.read((step, id) -> parts.reads().read(step, id, level), query);
   }
 
   /**
-   * Stops the server like {@link #shutdown}, but a leader first transfers its leadership, so that
-   * the group can continue at once. If the transfer fails, the server stops anyway. It also stops
-   * if the caller cancels the future or sets a timeout on it.
+   * Transfers the leadership if this server leads, and then stops the server even if the transfer
+   * has failed. All calls share one transfer.
    *
-   * <p>This method may be called repeatedly, and all calls share one transfer. If the program has
-   * begun a transfer, the server waits for that one, and makes its own only if that one fails.
+   * @param shutdown stops the server
    */
-  public CompletableFuture<@Nullable Void> shutdownGracefully() {
+  public CompletableFuture<@Nullable Void> shutdownGracefully(
+      Supplier<CompletableFuture<@Nullable Void>> shutdown) {
     // The server is also shut down if the transfer has failed, because its raft loop may resume.
     CompletableFuture<@Nullable Void> stopped =
-        lastTransfer.begin().handle((none, failure) -> true).thenCompose(next -> shutdown());
+        lastTransfer.begin().handle((none, failure) -> true).thenCompose(next -> shutdown.get());
     // A stage that its caller has completed never runs, so the caller gets a copy.
     return replica.joinableByMachine(stopped.copy());
   }
@@ -395,7 +303,6 @@ public abstract class AbstractMembershipNode extends AbstractReplicationNode {
    * additional ones about reads. While this server cannot connect to some members, {@code
    * unreachable_peers} names each with its address and the cause.
    */
-  @Override
   public Map<String, String> stats() {
     Map<String, String> stats = configuration.stats(replica);
     String unreachable = unreachable();
