@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * each heap, so all nodes agree on the limit, even if that member is not running.
  *
  * <p>If every member has room for full journals beside full data, the journals do not count as
- * data. Otherwise both share one room.
+ * data. Otherwise both share one room. Finished workflows get the heap that is left beside both;
+ * see {@link WorkflowRoom}.
  *
  * <p>Thread-safe.
  */
@@ -77,8 +78,14 @@ public final class Capacity {
    * @param all returns the bytes of the whole state
    * @param running returns the part of it that is freed when the running calls end
    * @param ended returns the part of it that the ended calls of registered services need
+   * @param finished returns the part of it that the state of finished workflows needs
    */
-  public record State(LongSupplier all, LongSupplier running, LongSupplier ended, int partitions) {}
+  public record State(
+      LongSupplier all,
+      LongSupplier running,
+      LongSupplier ended,
+      LongSupplier finished,
+      int partitions) {}
 
   /**
    * The member that limits the cluster, and the budget of its heap.
@@ -92,7 +99,8 @@ public final class Capacity {
       String node,
       MemoryBudget memory,
       long smallestHeap,
-      boolean journalsHaveOwnRoom) {
+      boolean journalsHaveOwnRoom,
+      WorkflowRoom workflows) {
     /** Returns the bytes of data for which the cluster has room. */
     long bytes() {
       return memory.data();
@@ -186,6 +194,12 @@ public final class Capacity {
           // Running calls do not count here, because they need this room in order to end.
           .setPinnedBytes(outputBytes(FULLEST_FOR_A_WHILE - lasting));
     }
+    long finished = state.finished().getAsLong();
+    if (finished > 0) {
+      double lasting = lastingRatio();
+      room.setRefuseWorkflows(now.workflows().ratio(finished, lasting) >= 1)
+          .setRefuseWorkflowsOfHandlers(now.workflows().isFullForHandlers(finished, lasting));
+    }
     return Optional.of(reached.writeTo(room).build());
   }
 
@@ -205,16 +219,20 @@ public final class Capacity {
     }
   }
 
-  /** Returns whether accepted calls must wait. Their journals must not keep them from ending. */
+  /**
+   * Returns whether accepted calls must wait. Neither their journals nor the finished workflows
+   * within their room must keep them from ending.
+   */
   private boolean isFullForHandlers() {
     Limit now = limit();
     double ratio = ratio();
+    double borrowed = now.workflows().borrowedShare(state.finished().getAsLong());
     if (now.journalsHaveOwnRoom()) {
       // Ended calls keep their least share in a full cluster, and that share holds journals, too.
       double ended = (double) state.ended().getAsLong() / now.bytes();
-      return ratio - Math.min(ended, LEAST_OUTPUT_SHARE) >= 1;
+      return ratio - borrowed - Math.min(ended, LEAST_OUTPUT_SHARE) >= 1;
     }
-    return ratioWithoutRunningCalls(ratio) >= 1 || ratio >= OVERFULL;
+    return ratioWithoutRunningCalls(ratio) - borrowed >= 1 || ratio >= OVERFULL;
   }
 
   /** Returns the smallest nominal heap in MiB; 0 if a member has not published its heap. */
@@ -257,16 +275,17 @@ public final class Capacity {
     all.put(node, memory);
     Map.Entry<String, MemoryBudget> smallest =
         Collections.min(all.entrySet(), Map.Entry.comparingByValue(byHeap));
-    long largestState = smallest.getValue().largestState();
-    boolean journalsHaveOwnRoom =
-        all.values().stream().allMatch(one -> one.roomForState() >= largestState);
+    long leastRoom =
+        all.values().stream().mapToLong(MemoryBudget::roomForState).min().orElseThrow();
+    long spareBytes = leastRoom - smallest.getValue().largestState();
     return new Limit(
         published,
         names,
         smallest.getKey(),
         smallest.getValue(),
         smallestHeap,
-        journalsHaveOwnRoom);
+        spareBytes >= 0,
+        WorkflowRoom.of(smallest.getValue(), Math.max(0, spareBytes)));
   }
 
   /**
@@ -291,7 +310,29 @@ public final class Capacity {
   public double ratio() {
     Limit now = limit();
     long uncounted = now.journalsHaveOwnRoom() ? state.running().getAsLong() : 0;
-    return (double) (stateBytes() - uncounted + keys.bytesTakenFrom(now.bytes())) / now.bytes();
+    return (double) (countedBytes(now) - uncounted + keys.bytesTakenFrom(now.bytes()))
+        / now.bytes();
+  }
+
+  /** Returns the size of the state without the finished workflows in their own room. */
+  private long countedBytes(Limit now) {
+    return stateBytes() - now.workflows().inOwnRoom(state.finished().getAsLong());
+  }
+
+  /** Returns the bytes of finished workflows that count towards {@link #ratio}. */
+  public long workflowBytes() {
+    long finished = state.finished().getAsLong();
+    return finished - limit().workflows().inOwnRoom(finished);
+  }
+
+  /** Returns how full the heap for finished workflows is. From 1 on, new workflows are refused. */
+  public double workflowRatio() {
+    return limit().workflows().ratio(state.finished().getAsLong(), lastingRatio());
+  }
+
+  /** Returns {@link #ratio} without the journals and outputs of calls. */
+  private double lastingRatio() {
+    return ratio() - (double) callBytes() / limit().bytes();
   }
 
   /** Returns the bytes of the journals and outputs that count towards {@link #ratio}. */
@@ -314,7 +355,8 @@ public final class Capacity {
   }
 
   private long keyLimit() {
-    return keys.limit(limit().bytes(), state.all().getAsLong() - state.running().getAsLong());
+    Limit now = limit();
+    return keys.limit(now.bytes(), countedBytes(now) - state.running().getAsLong());
   }
 
   /**

@@ -157,6 +157,7 @@ public final class NodeBuilder {
             () -> machine.heapBytes() + VALUE_BYTES_IN_SNAPSHOT * machine.keys().size(),
             machine.services()::runningBytes,
             machine.services()::endedBytes,
+            machine.services()::finishedBytes,
             division.count());
     Capacity all = new Capacity(name, setup.memory(), state, keys);
     machine.watch(Capacity.HEAPS, all::heapsChanged);

@@ -215,7 +215,11 @@ record RaftView(
 
   private String withDataHolders(String warning) {
     long builtInBytes = node.capacity().stateBytes() - node.machine().services().heapBytes();
-    String holders = calls().state().dataHolders(builtInBytes, node.capacity().callBytes());
+    String holders =
+        calls()
+            .state()
+            .dataHolders(
+                builtInBytes, node.capacity().callBytes(), node.capacity().workflowBytes());
     return warning + ". The most room is held by " + holders;
   }
 

@@ -96,7 +96,8 @@ public final class PartitionedServices {
             apply,
             Place.partitions(partitions.size()).stream().map(machines::at).toList(),
             number -> partitions.get(number).led() != null,
-            all::logTime);
+            all::logTime,
+            partitions.get(0).stamps().capacity()::workflowRatio);
     EventLoop loop = host.loop("services");
     List<Group> groups = new ArrayList<>(List.of(group));
     groups.addAll(partitions);

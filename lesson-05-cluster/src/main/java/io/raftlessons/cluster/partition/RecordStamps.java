@@ -40,6 +40,9 @@ record RecordStamps(
       ServiceCommand.Builder described =
           service.get().toBuilder().setOthers(machine.services().usageBeside(Place.of(partition)));
       capacity.describeTo(described);
+      if (described.hasInvoke() && machine.services().startsWorkflows(described.getInvoke())) {
+        described.getInvokeBuilder().setStartsWorkflows(true);
+      }
       stored = ServiceCommands.encode(described.build());
     }
     PartitionRecord.Builder record = PartitionRecord.newBuilder();

@@ -43,7 +43,7 @@ public final class SimulatedPartitions {
     return new Capacity(
         node,
         new MemoryBudget(heap),
-        new Capacity.State(stateBytes, () -> 0, () -> 0, 1),
+        new Capacity.State(stateBytes, () -> 0, () -> 0, () -> 0, 1),
         new KeyCapacity(node, Duration.ofDays(1), () -> 0, Long.MAX_VALUE));
   }
 

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlessons.cluster.config.MemoryBudget;
+import io.raftlessons.cluster.log.RuleLevel;
+import io.raftlessons.cluster.log.wire.Room;
 import io.raftlessons.cluster.metadata.Metadata;
 import io.raftlessons.cluster.router.VirtualLoop;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
@@ -27,6 +29,7 @@ class CapacityTest {
   private long data = 100 * MIB;
   private long running;
   private long ended;
+  private long finished;
   private final VirtualLoop loop = new VirtualLoop();
   private final Group group = new Group();
   private Collection<String> members = List.of("node-1", "node-2", "node-3");
@@ -41,7 +44,12 @@ class CapacityTest {
         new Capacity(
             name,
             memory,
-            new Capacity.State(() -> data + running + ended, () -> running, () -> ended, 1),
+            new Capacity.State(
+                () -> data + running + ended + finished,
+                () -> running,
+                () -> ended,
+                () -> finished,
+                1),
             new KeyCapacity(name, Duration.ofDays(1), () -> 0, Long.MAX_VALUE));
     capacity.publish(group, () -> members, loop);
     loop.advance(Duration.ofSeconds(5).toNanos());
@@ -76,6 +84,58 @@ class CapacityTest {
     ServiceCommand.Builder command = ServiceCommand.newBuilder();
     capacity.describeTo(command);
     return command.getFull();
+  }
+
+  private static Room roomOf(Capacity capacity) {
+    capacity.use(RuleLevel.LATEST);
+    return capacity.room().orElseThrow();
+  }
+
+  @Test
+  void finishedWorkflowsTakeNoRoomFromAnythingElseWithAutomaticHeaps() {
+    Capacity capacity = clusterWith(AUTOMATIC);
+    data = AUTOMATIC.data() - MIB;
+    Room withoutWorkflows = roomOf(capacity);
+    finished = 108 * MIB - 1;
+    assertThat(roomOf(capacity)).isEqualTo(withoutWorkflows);
+    assertThat(stopsHandlers(capacity)).isFalse();
+    assertThat(capacity.workflowBytes()).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 48", "40, 32", "60, 12", "85, 4"})
+  void newWorkflowsAreRefusedBeforeTheyFillAHeapWithASize(long otherData, long fitting) {
+    Capacity capacity = clusterWith(new MemoryBudget(256 * MIB));
+    data = otherData * MIB;
+    ended = 4 * MIB;
+    finished = fitting * MIB;
+    assertThat(roomOf(capacity).getRefuseWorkflows()).isFalse();
+    finished += MIB;
+    assertThat(roomOf(capacity).getRefuseWorkflows()).isTrue();
+    assertThat(roomOf(capacity).getRefuseData()).isFalse();
+  }
+
+  @Test
+  void acceptedCallsDoNotWaitForTheHeapThatFinishedWorkflowsHaveBorrowed() {
+    Capacity capacity = clusterWith(new MemoryBudget(256 * MIB));
+    finished = 40 * MIB;
+    data = 97 * MIB;
+    assertThat(stopsHandlers(capacity)).isFalse();
+    assertThat(roomOf(capacity).getRefuseWorkflowsOfHandlers()).isFalse();
+    data += MIB;
+    assertThat(stopsHandlers(capacity)).isTrue();
+  }
+
+  @Test
+  void handlersWaitToStartWorkflowsOnlyWhenTheseAreAboutToFillTheCluster() {
+    Capacity capacity = clusterWith(AUTOMATIC);
+    data = 0;
+    finished = (108 + 139) * MIB;
+    assertThat(roomOf(capacity).getRefuseWorkflowsOfHandlers()).isFalse();
+    finished += MIB;
+    assertThat(roomOf(capacity).getRefuseWorkflowsOfHandlers()).isTrue();
+    assertThat(roomOf(capacity).getRefuseData()).isFalse();
+    assertThat(stopsHandlers(capacity)).isFalse();
   }
 
   @Test

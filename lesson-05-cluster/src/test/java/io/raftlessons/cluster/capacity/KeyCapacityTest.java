@@ -26,7 +26,7 @@ class KeyCapacityTest {
       new Capacity(
           "node-1",
           new MemoryBudget(247 * MIB),
-          new Capacity.State(() -> data + running + ended, () -> running, () -> ended, 3),
+          new Capacity.State(() -> data + running + ended, () -> running, () -> ended, () -> 0, 3),
           keys);
 
   private Room room() {
@@ -79,7 +79,7 @@ class KeyCapacityTest {
   @ParameterizedTest
   @ValueSource(longs = {48, 64, 100, 247, 4_096})
   void endedCallsLeaveTheWholeRoomForKeysAndCauseNoWarningWithAnyHeap(long heap) {
-    Capacity.State state = new Capacity.State(() -> ended, () -> 0, () -> ended, 3);
+    Capacity.State state = new Capacity.State(() -> ended, () -> 0, () -> ended, () -> 0, 3);
     Capacity sized = new Capacity("node-1", new MemoryBudget(heap * MIB), state, keys);
     sized.use(RuleLevel.V0_5);
     assertThat(sized.room().orElseThrow().getVersion06()).isFalse();

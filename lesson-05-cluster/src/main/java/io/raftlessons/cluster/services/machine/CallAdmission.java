@@ -97,7 +97,7 @@ final class CallAdmission {
       refusal = Replies.refused(ServiceReply.Status.FULL, Refusals.CLUSTER_FULL);
     } else if (invocations.room().getRefuseKeys() && hasKey(call)) {
       refusal = Replies.refused(ServiceReply.Status.BUSY, Refusals.KEYS_FULL);
-    } else if (!objects.admitsWorkflow() && isWorkflow(call)) {
+    } else if (lacksRoomForWorkflows() && (isWorkflow(call) || call.getStartsWorkflows())) {
       refusal = Replies.refused(ServiceReply.Status.BUSY, Refusals.WORKFLOWS_FULL);
     } else if (call.getSend() && !table.admitsSend()) {
       refusal = Replies.refused(ServiceReply.Status.BUSY, PINNED_FULL);
@@ -109,6 +109,10 @@ final class CallAdmission {
     return planned.getCreated() ? refusal : planned;
   }
 
+  private boolean lacksRoomForWorkflows() {
+    return !objects.admitsWorkflow() || invocations.room().getRefuseWorkflows();
+  }
+
   /** Returns whether a handler must wait before it makes this new call. */
   boolean lacksRoomForKey(Invoke call) {
     return invocations.room().getRefuseKeysOfHandlers() && hasKey(call);
@@ -118,7 +122,7 @@ final class CallAdmission {
     return !call.getIdempotencyKey().isEmpty() || isWorkflow(call);
   }
 
-  private boolean isWorkflow(Invoke call) {
+  boolean isWorkflow(Invoke call) {
     return deployments
         .directory()
         .handler(call.getService(), call.getHandler())

@@ -41,8 +41,14 @@ final class Commands {
   private final Invocations invocations;
   private final InvocationTable table;
   private final Messages messages;
+  private final WorkflowStarters starters;
 
-  Commands(LimitChecks limits, VirtualObjects objects, Invocations invocations) {
+  Commands(
+      LimitChecks limits,
+      VirtualObjects objects,
+      Invocations invocations,
+      WorkflowStarters starters) {
+    this.starters = starters;
     this.limits = limits;
     this.objects = objects;
     this.invocations = invocations;
@@ -304,6 +310,14 @@ final class Commands {
     }
     if (planned.getCreated() && invocations.admission().lacksRoomForKey(call)) {
       throw RefusedCommandException.lacksRoom(Refusals.KEYS_FULL);
+    }
+    boolean isWorkflow = invocations.admission().isWorkflow(call);
+    starters.called(
+        WorkflowStarters.name(caller.state().getService(), caller.state().getHandler()),
+        WorkflowStarters.name(call.getService(), call.getHandler()),
+        isWorkflow);
+    if (planned.getCreated() && isWorkflow && invocations.room().getRefuseWorkflowsOfHandlers()) {
+      throw RefusedCommandException.lacksRoom(Refusals.WORKFLOWS_FULL);
     }
     Waiter idWaiter = Waits.waiter(caller.id(), idCompletion, MessageType.CALL_INVOCATION_ID);
     storeAndSend(caller, command, message.setCall(call).setIdWaiter(idWaiter));

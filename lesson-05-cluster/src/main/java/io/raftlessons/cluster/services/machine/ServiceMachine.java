@@ -43,6 +43,7 @@ import java.util.Optional;
 public final class ServiceMachine {
   private final Limits newestLimits;
   private final SuspensionRules rules;
+  private final WorkflowStarters starters;
   private final List<ServiceEvent> events = new ArrayList<>();
 
   /** The time in the last {@link ServiceEvent.NextDue}; -1 if the next timer must be reported. */
@@ -77,6 +78,12 @@ public final class ServiceMachine {
    * @param rules the reference's or a student's
    */
   public ServiceMachine(Limits limits, SuspensionRules rules) {
+    this(limits, rules, new WorkflowStarters());
+  }
+
+  /** Creates a machine that reports the calls of its handlers to the starters of its node. */
+  ServiceMachine(Limits limits, SuspensionRules rules, WorkflowStarters starters) {
+    this.starters = starters;
     newestLimits = limits;
     this.rules = rules;
     install(MachineState.EMPTY);
@@ -97,7 +104,7 @@ public final class ServiceMachine {
     objects = new VirtualObjects(limits, state.objects());
     invocations = new Invocations(limits, deployments, objects, events::add, rules, state);
     LimitChecks checks = new LimitChecks(limits, invocations, events::add);
-    Commands commands = new Commands(checks, objects, invocations);
+    Commands commands = new Commands(checks, objects, invocations, starters);
     attempts = new Attempts(checks, deployments, objects, invocations, commands);
     registry = new DeploymentRegistry(limits, placement, deployments, invocations);
     controls = new ControlCommands(limits, deployments, objects, invocations);
@@ -359,6 +366,11 @@ public final class ServiceMachine {
   /** Returns the estimated heap that the state needs without its {@link #keys}, in bytes. */
   long heapBytes() {
     return objects.heapBytes() + invocations.table().heapBytes() + outboxes().weight();
+  }
+
+  /** Returns the part of {@link #heapBytes} that the state of finished workflows needs. */
+  long finishedHeapBytes() {
+    return objects.finishedHeapBytes();
   }
 
   /** See {@link JournalRoom#isLightlyLoaded}. */

@@ -3,6 +3,7 @@ package io.raftlessons.cluster.services.machine;
 import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.log.wire.Room;
 import io.raftlessons.cluster.services.machine.wire.Message;
+import io.raftlessons.cluster.services.wire.Invoke;
 import io.raftlessons.cluster.services.wire.Receive;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.cluster.services.wire.ServiceReply;
@@ -41,11 +42,13 @@ public final class ServiceMachines {
   private final List<ServiceMachine> machines;
 
   private final ServiceMachine group;
+  private final WorkflowStarters starters = new WorkflowStarters();
 
   /** What each machine needed after the last batch, by place. Other threads may read it. */
   private volatile List<Usage> usages = List.of();
 
   private volatile long heapBytes;
+  private volatile long finishedBytes;
   private volatile boolean hasDeployments;
 
   /** The number of idempotency keys after the last batch. Other threads may read it. */
@@ -60,7 +63,7 @@ public final class ServiceMachines {
     this.cluster = cluster;
     this.limits = limits;
     machines =
-        Stream.generate(() -> new ServiceMachine(limits, rules.create()))
+        Stream.generate(() -> new ServiceMachine(limits, rules.create(), starters))
             .limit(partitions + 1L)
             .toList();
     places = Place.all(partitions);
@@ -123,6 +126,9 @@ public final class ServiceMachines {
     if (command.hasDivide() && !group.placement().isDivided()) {
       install(group.stateWithWaiters().divide(cluster, machines.size() - 1));
     }
+    if (command.hasPutDeployment() || command.hasRemoveDeployment()) {
+      starters.clear();
+    }
     // The messages of the Raft group come first, because a call may need a new deployment.
     List<Message> messages = new ArrayList<>();
     for (Place sender : sendersOf(command)) {
@@ -143,6 +149,7 @@ public final class ServiceMachines {
     }
     usages = all;
     heapBytes = sum;
+    finishedBytes = machines.stream().mapToLong(ServiceMachine::finishedHeapBytes).sum();
     hasDeployments = !at(Place.GROUP).directory().deployments().isEmpty();
     keys = machines.stream().mapToLong(machine -> machine.keys().size()).sum();
   }
@@ -165,6 +172,16 @@ public final class ServiceMachines {
   /** Returns the size of the invocations that have ended. May be called on any thread. */
   public long endedBytes() {
     return usages.stream().mapToLong(usage -> usage.getOutputs() + usage.getHistories()).sum();
+  }
+
+  /** Returns the heap of the state of finished workflows in bytes. May be called on any thread. */
+  public long finishedBytes() {
+    return finishedBytes;
+  }
+
+  /** Returns whether the handler of a call is known to start workflows. Any thread may ask. */
+  public boolean startsWorkflows(Invoke call) {
+    return starters.contains(call.getService(), call.getHandler());
   }
 
   /** Returns the estimated heap of all machines in bytes. May be called on any thread. */

@@ -19,6 +19,10 @@ public enum SharedLimit {
       "the data of the cluster",
       "Delete data that you no longer need"),
   IDEMPOTENCY_KEYS(Refusals.KEYS_FULL, "idempotency keys", "Wait until keys expire"),
+  FINISHED_WORKFLOWS(
+      Refusals.WORKFLOWS_FULL,
+      "the state of finished workflows",
+      "Wait until workflows expire, or delete state that you no longer need"),
   SEND_OUTPUTS(
       CallAdmission.PINNED_FULL,
       "the outputs of the last minute's /send calls",

@@ -40,6 +40,9 @@ final class VirtualObjects {
   /** About how much heap all objects need, in bytes. */
   private long heapBytes;
 
+  /** The part of {@link #heapBytes} that the finished workflows need. */
+  private long finishedHeapBytes;
+
   /** One element for each object with a retention. */
   private final TreeSet<End> ends =
       new TreeSet<>(Comparator.comparingLong(End::time).thenComparing(End::object));
@@ -135,6 +138,7 @@ final class VirtualObjects {
     heapBytes += sign * heapBytes(id, object);
     if (object.isFinishedWorkflow()) {
       finished.add(id.service(), sign * finishedWeight(id, object));
+      finishedHeapBytes += sign * heapBytes(id, object);
     } else {
       live.add(id.service(), sign * weight(id, object));
     }
@@ -185,6 +189,10 @@ final class VirtualObjects {
     return heapBytes;
   }
 
+  long finishedHeapBytes() {
+    return finishedHeapBytes;
+  }
+
   private static long heapBytes(ObjectId id, VirtualObject object) {
     long retention = object.retention() == null ? 0 : RETENTION;
     return weight(id, object) + ENTRY * object.size() + retention;
@@ -192,7 +200,7 @@ final class VirtualObjects {
 
   /**
    * Returns what a finished workflow takes of its limit. By their sizes alone, workflows with tiny
-   * entries would fill the cluster before they reach that limit, and all calls would then wait.
+   * entries would need several times as much heap as that limit says.
    */
   private static long finishedWeight(ObjectId id, VirtualObject workflow) {
     return Math.max(weight(id, workflow), heapBytes(id, workflow) / 2);

@@ -21,6 +21,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.DoubleSupplier;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -107,6 +108,7 @@ public final class CallMonitor {
   private final List<Partition> partitions;
   private final IntPredicate leads;
   private final Supplier<OptionalLong> logTime;
+  private final DoubleSupplier workflowRatio;
   private final FailureLog firstFailures;
   private final FailureLog pauses;
   private final FailureLog nearLimits;
@@ -125,15 +127,18 @@ public final class CallMonitor {
    * @param machines the machines of the partitions, by number
    * @param leads says whether this node leads the partition with a number
    * @param logTime returns the log time in milliseconds; empty if this node does not know it
+   * @param workflowRatio returns how full the heap for finished workflows is
    */
   public CallMonitor(
       EventLoop loop,
       List<ServiceMachine> machines,
       IntPredicate leads,
-      Supplier<OptionalLong> logTime) {
+      Supplier<OptionalLong> logTime,
+      DoubleSupplier workflowRatio) {
     this.loop = loop;
     this.leads = leads;
     this.logTime = logTime;
+    this.workflowRatio = workflowRatio;
     partitions = machines.stream().map(machine -> new Partition(machine, new TreeMap<>())).toList();
     firstFailures = new FailureLog(loop, "have failed for the first time", "cluster invocations");
     pauses = new FailureLog(loop, "were paused", "cluster invocations");
@@ -278,7 +283,9 @@ public final class CallMonitor {
     JournalReport room = journals.scan();
     List<String> problems = new ArrayList<>();
     journals.problem().ifPresent(problems::add);
-    StateReport state = StateReport.of(partitions.stream().map(Partition::machine).toList());
+    StateReport state =
+        StateReport.of(
+            partitions.stream().map(Partition::machine).toList(), workflowRatio.getAsDouble());
     List<String> ofState =
         Stream.of(state.problem(), state.finished().problem()).flatMap(Optional::stream).toList();
     problems.addAll(ofState);

@@ -22,8 +22,12 @@ public record StateReport(
 
   static final int WARNING_PERCENT = 80;
 
-  /** Adds up the state of all partitions. The cost does not depend on the number of objects. */
-  static StateReport of(List<ServiceMachine> machines) {
+  /**
+   * Adds up the state of all partitions. The cost does not depend on the number of objects.
+   *
+   * @param workflowRatio how full the heap for finished workflows is
+   */
+  static StateReport of(List<ServiceMachine> machines, double workflowRatio) {
     Map<String, Long> sums = new TreeMap<>();
     for (ServiceMachine machine : machines) {
       machine
@@ -32,7 +36,8 @@ public record StateReport(
     }
     // A partition learns of a larger heap only with the next command of its leader.
     long limit = machines.stream().mapToLong(ServiceMachine::stateLimit).max().orElseThrow();
-    return new StateReport(ImmutableMap.copyOf(sums), limit, WorkflowReport.of(machines));
+    return new StateReport(
+        ImmutableMap.copyOf(sums), limit, WorkflowReport.of(machines, workflowRatio));
   }
 
   public long usedBytes() {
@@ -62,10 +67,11 @@ public record StateReport(
    *
    * @param builtInBytes the data of the built-in services
    * @param callBytes the journals and outputs that share the room with the data
+   * @param workflowBytes the state of finished workflows that shares the room with the data
    */
-  public String dataHolders(long builtInBytes, long callBytes) {
+  public String dataHolders(long builtInBytes, long callBytes, long workflowBytes) {
     Map<String, Long> all = new TreeMap<>(bytesByService);
-    finished.bytesByService().forEach((service, bytes) -> all.merge(service, bytes, Long::sum));
+    all.put("the state of finished workflows", workflowBytes);
     all.put("the built-in services", builtInBytes);
     all.put("the journals and outputs of calls", callBytes);
     return LargestHolders.names(all);

@@ -21,8 +21,13 @@ public record WorkflowReport(
     Map<String, Long> bytesByService, Map<String, Duration> retentions, long limitBytes) {
   public static final WorkflowReport EMPTY = new WorkflowReport(Map.of(), Map.of(), 0);
 
-  /** Adds up all partitions. The cost does not depend on the number of workflows. */
-  static WorkflowReport of(List<ServiceMachine> machines) {
+  /**
+   * Adds up all partitions. The cost does not depend on the number of workflows.
+   *
+   * @param heapRatio how full the heap for finished workflows is. It may be used up before the
+   *     limit of the machines
+   */
+  static WorkflowReport of(List<ServiceMachine> machines, double heapRatio) {
     Map<String, Long> sums = new TreeMap<>();
     Map<String, Duration> retentions = new TreeMap<>();
     for (ServiceMachine machine : machines) {
@@ -36,6 +41,10 @@ public record WorkflowReport(
               });
     }
     long limit = machines.stream().mapToLong(ServiceMachine::finishedLimit).max().orElseThrow();
+    long used = sums.values().stream().mapToLong(Long::longValue).sum();
+    if (used > 0 && used < heapRatio * limit) {
+      limit = (long) (used / heapRatio);
+    }
     return new WorkflowReport(ImmutableMap.copyOf(sums), ImmutableMap.copyOf(retentions), limit);
   }
 
@@ -60,7 +69,7 @@ public record WorkflowReport(
     return Optional.of(
         String.format(
             Locale.ROOT,
-            "the room for the state of finished workflows is at least %d %% full. At its limit of %d MiB, new workflows get status 429 until earlier ones expire. The most room is held by %s. Let later runs clear large values before they end, or give them a shorter 'workflowRetention' in the SDK. To get room at once, delete state that you no longer need with 'cluster services state SERVICE KEY --clear', or restart all nodes, one at a time, with a larger 'heap'",
+            "the room for the state of finished workflows is at least %d %% full. At its limit of %d MiB, new workflows and new calls of the handlers that start them get status 429 until earlier ones expire. The most room is held by %s. Let later runs clear large values before they end, or give them a shorter 'workflowRetention' in the SDK. To get room at once, delete state that you no longer need with 'cluster services state SERVICE KEY --clear', or restart all nodes, one at a time, with a larger 'heap'",
             percent,
             limitBytes >> 20,
             LargestHolders.names(holders)));

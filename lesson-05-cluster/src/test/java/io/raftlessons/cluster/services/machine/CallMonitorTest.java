@@ -39,7 +39,11 @@ class CallMonitorTest {
   private CallMonitor newMonitor() {
     CallMonitor created =
         new CallMonitor(
-            loop, List.of(replica.machine), number -> leads, () -> OptionalLong.of(replica.time));
+            loop,
+            List.of(replica.machine),
+            number -> leads,
+            () -> OptionalLong.of(replica.time),
+            () -> 0);
     created.start();
     return created;
   }

@@ -43,7 +43,8 @@ class FullJournalsReportTest {
           loop,
           Place.partitions(3).stream().map(cluster.machines::at).toList(),
           number -> true,
-          () -> OptionalLong.of(cluster.time));
+          () -> OptionalLong.of(cluster.time),
+          () -> 0);
 
   FullJournalsReportTest() {
     RuleLevel.LATEST.writeTo(

@@ -152,6 +152,9 @@ public final class LocalPartitions {
     machines.measure();
     if (!place.isGroup()) {
       command.setOthers(machines.usageBeside(place)).setFull(isFull || command.getFull());
+      if (command.hasInvoke() && machines.startsWorkflows(command.getInvoke())) {
+        command.getInvokeBuilder().setStartsWorkflows(true);
+      }
     }
     return apply(new Logged(place, command.build(), time));
   }

@@ -31,13 +31,15 @@ class SharedLimitsReportTest {
   private final LocalPartitions cluster =
       new LocalPartitions(
           1, 3, new Limits(20_000, 30, 20_000, LIMIT, 500, LIMIT, LIMIT, 3, 600_000, 600_000));
+  private double workflowRatio;
   private final VirtualLoop loop = new VirtualLoop();
   private final CallMonitor monitor =
       new CallMonitor(
           loop,
           Place.partitions(3).stream().map(cluster.machines::at).toList(),
           number -> true,
-          () -> OptionalLong.of(cluster.time));
+          () -> OptionalLong.of(cluster.time),
+          () -> workflowRatio);
 
   SharedLimitsReportTest() {
     RuleLevel.LATEST.writeTo(
@@ -102,6 +104,28 @@ class SharedLimitsReportTest {
   }
 
   @Test
+  void fewFinishedWorkflowsAreAProblemIfOtherDataLeavesThemLittleHeap() {
+    store("Signup", "run", 10);
+    workflowRatio = 0.92;
+    assertThat(laterProblems()).contains("at least 90 % full", "held by Signup (retention 10m).");
+  }
+
+  @Test
+  void finishedWorkflowsAreNamedAsHoldersOfDataOnlyWithWhatTheyHaveBorrowed() {
+    store("Signup", "run", 50);
+    assertThat(scan().state().dataHolders(1_000, 0, 0)).isEqualTo("the built-in services");
+    assertThat(scan().state().dataHolders(1_000, 0, LIMIT))
+        .isEqualTo("the state of finished workflows");
+  }
+
+  @Test
+  void callThatWouldFillTheClusterWithWorkflowsIsBlockedAndNotFailing() {
+    cluster.room.setRefuseWorkflowsOfHandlers(true);
+    cluster.says(cluster.call("Greeter/relay", ""), call(1, "Signup/anna/run"));
+    assertBlocked("Greeter/relay", "the state of finished workflows");
+  }
+
+  @Test
   void deletionOfStateEndsTheProblem() {
     store("Signup", "run", 70);
     assertThat(scan().problems()).isNotEmpty();
@@ -135,13 +159,13 @@ class SharedLimitsReportTest {
   @Test
   void builtInServicesAreNamedOnlyIfTheyHoldMuchOfTheData() {
     store("Counter", "add", 50);
-    assertThat(scan().state().dataHolders(1_000, 0)).isEqualTo("Counter");
-    assertThat(scan().state().dataHolders(LIMIT, 0)).isEqualTo("Counter, the built-in services");
+    assertThat(scan().state().dataHolders(1_000, 0, 0)).isEqualTo("Counter");
+    assertThat(scan().state().dataHolders(LIMIT, 0, 0)).isEqualTo("Counter, the built-in services");
   }
 
   @Test
   void builtInServicesAreNotNamedIfCallsFillTheRoomForData() {
-    assertThat(scan().state().dataHolders(1_000, LIMIT))
+    assertThat(scan().state().dataHolders(1_000, LIMIT, 0))
         .isEqualTo("the journals and outputs of calls");
   }
 

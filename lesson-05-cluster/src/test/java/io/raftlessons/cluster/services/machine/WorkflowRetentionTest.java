@@ -277,6 +277,38 @@ class WorkflowRetentionTest {
   }
 
   @Test
+  void fullRoomRefusesNewCallsOfHandlersThatStartWorkflowsAndTheirAcceptedCallsGoOn() {
+    LocalPartitions cluster = partitions(1, 3);
+    String outer = cluster.call("Counter/a/add", "first");
+    cluster.says(outer, call(1, "Greeter/relay"));
+    cluster.deliverAll();
+    String accepted = cluster.call("Greeter/relay", "");
+    cluster.room.setRefuseWorkflows(true);
+    cluster.says(accepted, call(1, "Signup/me/run"));
+    cluster.deliverAll();
+    assertThat(cluster.running()).extracting(Invocation::target).contains("Signup/me/run");
+
+    ServiceReply refusal = Replies.refused(Status.BUSY, Refusals.WORKFLOWS_FULL);
+    for (String target : List.of("Signup/other/run", "Greeter/relay", "Counter/b/add")) {
+      assertThat(cluster.invoke(target, "", "")).as(target).isEqualTo(refusal);
+    }
+    assertThat(cluster.call("Counter/a/add", "first")).isEqualTo(outer);
+    assertThat(cluster.invoke("Greeter/greet", "", "").getCreated()).isTrue();
+    cluster.room.setRefuseWorkflows(false);
+    assertThat(cluster.invoke("Counter/b/add", "", "").getCreated()).isTrue();
+  }
+
+  @Test
+  void handlerThatHasStartedWorkflowsIsAcceptedAgainAfterARegistration() {
+    LocalPartitions cluster = partitions(1, 3);
+    cluster.says(cluster.call("Greeter/relay", ""), call(1, "Signup/me/run"));
+    cluster.room.setRefuseWorkflows(true);
+    assertThat(cluster.invoke("Greeter/relay", "", "").getStatus()).isEqualTo(Status.BUSY);
+    cluster.register(Replica.deployment("dp_2"));
+    assertThat(cluster.invoke("Greeter/relay", "", "").getCreated()).isTrue();
+  }
+
+  @Test
   void workflowsWithTinyEntriesAreRefusedBeforeTheyFillTheHeapAndUntilOneExpires() {
     Frame[] steps = new Frame[15];
     for (int number = 0; number < steps.length; number++) {
