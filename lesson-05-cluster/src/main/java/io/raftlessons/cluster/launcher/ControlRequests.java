@@ -18,6 +18,9 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Executes the commands that arrive through a launcher's control socket. Thread-safe. */
 final class ControlRequests {
+  /** The field in the answer to "down" that says whether S3 may lack the last writes. */
+  static final String UPLOAD_FAILED = "upload_failed";
+
   private final ClusterConfig config;
   private final Launcher launcher;
   private final LocalNodes nodes;
@@ -40,7 +43,8 @@ final class ControlRequests {
   ObjectNode handle(String command, int number, Consumer<String> waiting) {
     return switch (command) {
       case "status" -> launcher.status().toJson();
-      case "down" -> message(launcher.down(waiting));
+      case "down" ->
+          message(launcher.down(waiting)).put(UPLOAD_FAILED, launcher.hasLastUploadFailed());
       case "start" -> message(nodes.startNode(nodes.node(number), waiting));
       case "stop" -> message(end(nodes.node(number), false));
       case "kill" -> message(end(nodes.node(number), true));

@@ -384,6 +384,10 @@ final class Launcher implements AutoCloseable {
     return ("all nodes are stopped\n" + lastUpload.warning()).strip();
   }
 
+  boolean hasLastUploadFailed() {
+    return !lastUpload.warning().isEmpty();
+  }
+
   private void stopAll(Duration timeout) {
     nodes.markClosing();
     classes.close();

@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
@@ -108,9 +109,9 @@ final class NodeCommands extends BaseCommand {
   @Command(
       description = {
         "Stops all nodes and the launcher, and waits until they have ended.",
-        "First uploads the writes that S3 lacks, and warns if that fails."
+        "First uploads the writes that S3 lacks, and exits with 1 if that fails."
       })
-  void down() throws InterruptedException {
+  int down() throws InterruptedException {
     ControlClient control = cluster().requireLauncher("down");
     long launcher = StatusReport.read(control.call("status", 0)).launcherPid();
     JsonNode answer =
@@ -127,6 +128,9 @@ final class NodeCommands extends BaseCommand {
       }
     }
     report(answer);
+    return answer.path(ControlRequests.UPLOAD_FAILED).asBoolean(false)
+        ? ExitCode.SOFTWARE
+        : ExitCode.OK;
   }
 
   @Command(

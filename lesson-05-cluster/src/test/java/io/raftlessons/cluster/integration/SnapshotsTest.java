@@ -145,7 +145,9 @@ class SnapshotsTest {
       assertThat(cluster.done("logs", "" + node, "--lines", "5000"))
           .doesNotContain(user.secretAccessKey());
     }
-    assertThat(cluster.done("down")).contains("stopped", "warning: the last upload");
+    var down = cluster.run("down");
+    assertThat(down.out()).contains("stopped", "warning: the last upload");
+    assertThat(down.code()).isOne();
   }
 
   /**
