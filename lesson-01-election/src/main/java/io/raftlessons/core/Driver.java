@@ -7,6 +7,7 @@ import io.raftlessons.core.Effect.SendNow;
 import io.raftlessons.core.Effect.Write;
 import io.raftlessons.runtime.EventLoop;
 import io.raftlessons.runtime.Host;
+import io.raftlessons.runtime.Internal;
 import io.raftlessons.runtime.OwnThreads;
 import io.raftlessons.runtime.Transport;
 import io.raftlessons.wire.AppendEntriesReply;
@@ -27,7 +28,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A {@link GroupCommit} decides when to write, and which {@link SendAfterSync} has to wait.
  *
  * <p>Methods run on the raft loop unless they say otherwise. Stores are written on the I/O loop.
+ *
+ * @hidden
  */
+@Internal
 public final class Driver {
   /** Writes to one store. Its methods block and run on the I/O loop. */
   public interface Writer<W extends Write> {

@@ -1,13 +1,17 @@
 package io.raftlessons.core;
 
 import io.raftlessons.runtime.EventLoop;
+import io.raftlessons.runtime.Internal;
 import java.util.function.Consumer;
 
 /**
  * An event loop that stops its server as soon as one of its tasks throws anything. Such a task may
  * have changed only a part of the server's state, or lost a message between two loops, so the
  * server cannot go on.
+ *
+ * @hidden
  */
+@Internal
 public final class FailStopLoop implements EventLoop {
   private final EventLoop loop;
   private final Consumer<Throwable> failed;

@@ -1,6 +1,7 @@
 package io.raftlessons.core;
 
 import io.raftlessons.runtime.EventLoop;
+import io.raftlessons.runtime.Internal;
 import io.raftlessons.wire.Envelope;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -17,7 +18,9 @@ import org.jspecify.annotations.Nullable;
  * <p>All methods run on the loop of the owner.
  *
  * @param <W> a write
+ * @hidden
  */
+@Internal
 public final class GroupCommit<W> {
   /** Makes writes durable, in order. Blocks, on the loop of the disk. */
   public interface Writer<W> {

@@ -1,13 +1,17 @@
 package io.raftlessons.core;
 
 import io.raftlessons.core.Effect.SaveHardState;
+import io.raftlessons.runtime.Internal;
 import io.raftlessons.runtime.StableStore;
 import java.io.IOException;
 
 /**
  * Writes the hard state to the stable store for a {@link Driver}. Runs on the I/O loop. A hard
  * state that marks the disk as refused is the last write: it stops the server.
+ *
+ * @hidden
  */
+@Internal
 public final class HardStateWriter implements Driver.Writer<SaveHardState> {
   private final StableStore stable;
 

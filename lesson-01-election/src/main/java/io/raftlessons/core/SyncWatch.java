@@ -1,5 +1,6 @@
 package io.raftlessons.core;
 
+import io.raftlessons.runtime.Internal;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -11,7 +12,10 @@ import org.slf4j.LoggerFactory;
  * that a busy owner is not mistaken for a slow disk.
  *
  * <p>Methods run on the loop of the owner unless they say otherwise. Times are in nanoseconds.
+ *
+ * @hidden
  */
+@Internal
 public final class SyncWatch {
   /** The duration from which a sync is reported to the operator as hung. */
   public static final Duration REPORTED_AFTER = Duration.ofSeconds(3);

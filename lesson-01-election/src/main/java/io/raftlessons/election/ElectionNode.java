@@ -13,6 +13,7 @@ import io.raftlessons.core.Role;
 import io.raftlessons.core.Standing;
 import io.raftlessons.core.StepObserver;
 import io.raftlessons.runtime.Host;
+import io.raftlessons.runtime.Internal;
 import io.raftlessons.runtime.StableStore;
 import io.raftlessons.wire.HardState;
 import java.util.Collection;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * A server that elects a leader and does nothing else: the complete program of lesson 1. All
  * methods are thread-safe.
  */
+@Internal
 public final class ElectionNode {
   private final RaftConfig config;
   private final Electorate electorate;

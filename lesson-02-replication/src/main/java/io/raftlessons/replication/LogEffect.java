@@ -1,10 +1,16 @@
 package io.raftlessons.replication;
 
 import io.raftlessons.core.Effect;
+import io.raftlessons.runtime.Internal;
 import io.raftlessons.wire.Entry;
 import java.util.List;
 
-/** The effects of replication other than messages and writes. */
+/**
+ * The effects of replication other than messages and writes.
+ *
+ * @hidden
+ */
+@Internal
 public sealed interface LogEffect extends Effect {
   /**
    * Reports a higher commitIndex, for observers and for callers that wait for the leader to have

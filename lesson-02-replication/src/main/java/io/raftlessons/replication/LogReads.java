@@ -5,7 +5,11 @@ import io.raftlessons.wire.Entry;
 import java.io.IOException;
 import java.util.List;
 
-/** Reads entries from a {@link LogStore} that a user may have written, and checks the result. */
+/**
+ * Reads entries from a {@link LogStore} that a user may have written, and checks the result.
+ *
+ * @hidden
+ */
 @Internal
 public final class LogReads {
   private LogReads() {}

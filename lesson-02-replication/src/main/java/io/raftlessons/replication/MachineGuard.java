@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>An instance guards the calls of one apply loop. The static methods may run on any thread.
+ *
+ * @hidden
  */
 @Internal
 public final class MachineGuard {

@@ -1,6 +1,7 @@
 package io.raftlessons.replication;
 
 import io.raftlessons.core.Step;
+import io.raftlessons.runtime.Internal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +15,9 @@ import org.jspecify.annotations.Nullable;
  * id. When the server stops, all open calls fail. Used on the raft loop, except {@link #make}.
  *
  * @param <F> a call, which is also the future of its caller
+ * @hidden
  */
+@Internal
 public final class OpenCalls<F extends ServerFuture<?>> {
   /** The longest timeout. It is so short that a sum in nanoseconds cannot overflow. */
   private static final Duration LONGEST = Duration.ofDays(10_000);

@@ -3,7 +3,11 @@ package io.raftlessons.replication;
 import io.raftlessons.core.Step;
 import io.raftlessons.runtime.Internal;
 
-/** One or more proposals that wait together in the queue of a busy leader. */
+/**
+ * One or more proposals that wait together in the queue of a busy leader.
+ *
+ * @hidden
+ */
 @Internal
 public interface ProposalBatch {
   /** Returns the approximate size of this batch in memory. The size never changes. */

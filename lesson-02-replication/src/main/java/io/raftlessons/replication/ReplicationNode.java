@@ -7,6 +7,7 @@ import io.raftlessons.core.StepObserver;
 import io.raftlessons.election.Election;
 import io.raftlessons.election.ReferenceElection;
 import io.raftlessons.runtime.Host;
+import io.raftlessons.runtime.Internal;
 import io.raftlessons.runtime.StableStore;
 import java.io.IOException;
 import java.util.Collection;
@@ -16,7 +17,10 @@ import java.util.Map;
 /**
  * A server with a replicated log and a state machine: lessons 1 and 2, for a group whose members
  * never change.
+ *
+ * @hidden
  */
+@Internal
 public final class ReplicationNode extends AbstractReplicationNode {
   /**
    * The settings and parts of a server. {@link #reference} returns the reference parts, and a

@@ -7,6 +7,8 @@ import java.util.concurrent.Executor;
 /**
  * The callbacks executor of a server that runs only while a test drives it. A {@link ServerFuture}
  * with such an executor refuses to block, because the test would wait for itself.
+ *
+ * @hidden
  */
 @Internal
 public interface SimulatedCallbacks extends Executor {

@@ -24,6 +24,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Logs why a server keeps campaigning without finding a leader. A campaign is a pre-vote with the
  * election that may follow it. The warning says what each voter did in the last campaign.
+ *
+ * @hidden
  */
 @Internal
 public final class CampaignLog implements StepObserver {

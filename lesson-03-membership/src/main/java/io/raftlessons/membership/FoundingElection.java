@@ -11,6 +11,8 @@ import java.util.Set;
 /**
  * Lets a server found a group only if all founders are empty. This is no rule of the paper, so this
  * class adds it to any {@link Election}. {@link FounderPoll} decides when an election may begin.
+ *
+ * @hidden
  */
 @Internal
 public final class FoundingElection implements Election {

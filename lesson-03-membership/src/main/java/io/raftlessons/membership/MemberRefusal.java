@@ -1,14 +1,11 @@
 package io.raftlessons.membership;
 
-import io.raftlessons.runtime.Internal;
-
 /**
  * Why a server ignores the messages of a member.
  *
  * @param why the reason in words, for the operator
  * @param isOfOtherGroup true if the member has another group id, and false if it has another disk
  */
-@Internal
 public record MemberRefusal(String why, boolean isOfOtherGroup) {
   static final MemberRefusal OTHER_GROUP = new MemberRefusal("it belongs to another group", true);
 

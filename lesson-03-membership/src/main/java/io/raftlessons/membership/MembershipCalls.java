@@ -38,6 +38,8 @@ import org.slf4j.LoggerFactory;
  * of the leadership, reads on any member, and observers. It passes each call to its part on the
  * raft loop, and completes the caller's future when the part reports the result. All methods are
  * thread-safe. Futures complete on the host's callbacks executor.
+ *
+ * @hidden
  */
 @Internal
 public final class MembershipCalls {

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
  * Reports changes to the observers of a server, on the callbacks executor. Each observer gets them
  * in order. A blocked observer does not delay the others.
  */
-public final class Observers {
+final class Observers {
   private static final class Registered {
     final Consumer<Observation> observer;
     final Executor queue;

@@ -3,6 +3,7 @@ package io.raftlessons.membership;
 import io.raftlessons.membership.MembershipEffect.DisksRefused;
 import io.raftlessons.membership.MembershipEffect.OtherGroup;
 import io.raftlessons.replication.Replica;
+import io.raftlessons.runtime.Internal;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -10,7 +11,12 @@ import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The members whose disks this leader refuses, for operators. Thread-safe. */
+/**
+ * The members whose disks this leader refuses, for operators. Thread-safe.
+ *
+ * @hidden
+ */
+@Internal
 public final class RefusedMembers {
   private static final Logger LOG = LoggerFactory.getLogger(RefusedMembers.class);
 

@@ -9,6 +9,8 @@ import java.util.List;
 /**
  * Recognizes a recovery that has stayed in the start-up code. Each repeat makes a new group out of
  * one server, which can then win an election although it lacks acknowledged writes.
+ *
+ * @hidden
  */
 @Internal
 public final class RepeatedRecovery {

@@ -1,12 +1,18 @@
 package io.raftlessons.snapshots;
 
 import io.raftlessons.runtime.Disk;
+import io.raftlessons.runtime.Internal;
 import io.raftlessons.wire.SnapshotMeta;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 
-/** Reads the content of a snapshot from its file. */
+/**
+ * Reads the content of a snapshot from its file.
+ *
+ * @hidden
+ */
+@Internal
 public final class FileSnapshotSource implements SnapshotSource {
   private final SnapshotMeta meta;
   private final String name;

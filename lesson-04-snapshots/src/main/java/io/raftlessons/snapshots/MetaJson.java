@@ -1,5 +1,6 @@
 package io.raftlessons.snapshots;
 
+import io.raftlessons.runtime.Internal;
 import io.raftlessons.runtime.Reasons;
 import io.raftlessons.runtime.UnknownFormatException;
 import io.raftlessons.wire.Server;
@@ -20,7 +21,10 @@ import java.util.zip.CRC32C;
  * number is recognized as damage, and not taken for a newer release. Because of the CRC, only the
  * exact text that was written is valid. So this class reads the values in their order, and then
  * compares the whole text with what it would write for them.
+ *
+ * @hidden
  */
+@Internal
 public final class MetaJson {
   static final int FORMAT = 1;
 

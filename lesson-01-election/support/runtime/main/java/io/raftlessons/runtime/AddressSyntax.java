@@ -10,6 +10,8 @@ import java.util.regex.Pattern;
 /**
  * Explains why a host, an address or a URL is unusable. {@link URI} decides which hosts are valid,
  * because the clients for gRPC, HTTP and S3 all depend on it. No method asks a name server.
+ *
+ * @hidden
  */
 @Internal
 public final class AddressSyntax {

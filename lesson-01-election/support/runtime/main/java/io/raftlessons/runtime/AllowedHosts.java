@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The owner of a web page can let the page's name resolve to this machine (DNS rebinding). The
  * browser then lets the page read the answers, and only the header {@code Host} shows the foreign
  * name. No stranger controls an IP address or {@code localhost} in this way. Immutable.
+ *
+ * @hidden
  */
 @Internal
 public final class AllowedHosts {

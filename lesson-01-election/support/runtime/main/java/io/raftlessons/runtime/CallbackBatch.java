@@ -7,7 +7,10 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Callbacks that are posted to {@link Host#callbacks} together. Each runs once, in order, even if
  * an earlier one throws. If one blocks, another thread may run the same batch; it continues with
  * the next callback.
+ *
+ * @hidden
  */
+@Internal
 public final class CallbackBatch implements Runnable {
   private final List<Runnable> callbacks;
   private final AtomicInteger next = new AtomicInteger();

@@ -12,7 +12,11 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** The likely cause of a refused certificate. */
+/**
+ * The likely cause of a refused certificate.
+ *
+ * @hidden
+ */
 @Internal
 public enum CertificateProblem {
   EXPIRED(

@@ -12,7 +12,10 @@ import java.io.IOException;
  *
  * <p>The file {@code lock} is locked while the directory is open. The file {@code identity} names
  * the server and the cluster that the directory belongs to, and its format.
+ *
+ * @hidden
  */
+@Internal
 public final class DataDirectory implements Closeable {
   /** The format of the directory as a whole: its files and how they belong together. */
   public static final int FORMAT = 1;

@@ -8,7 +8,12 @@ import java.util.Comparator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Recognizes the files and folders that file managers and file systems create by themselves. */
+/**
+ * Recognizes the files and folders that file managers and file systems create by themselves.
+ *
+ * @hidden
+ */
+@Internal
 public final class DesktopFiles {
   /** Icons, previews and view settings, which can appear in any folder. */
   private static final Pattern METADATA =

@@ -3,7 +3,10 @@ package io.raftlessons.runtime;
 /**
  * Checks and takes apart the names on a {@link Disk}. A name consists of components of 1 to 255
  * characters separated by {@code /}, and cannot lead out of the root.
+ *
+ * @hidden
  */
+@Internal
 public final class DiskNames {
   private static final int MAX_COMPONENT = 255;
 

@@ -8,6 +8,8 @@ import java.util.regex.Pattern;
 /**
  * Chooses the garbage collector of a child JVM. The child also takes options from the user's
  * environment, and refuses to start if its options name two different collectors.
+ *
+ * @hidden
  */
 @Internal
 public final class GarbageCollector {

@@ -3,7 +3,11 @@ package io.raftlessons.runtime;
 import io.grpc.Status;
 import java.util.Objects;
 
-/** Describes the status of a gRPC call for a message to the user, like {@link Reasons}. */
+/**
+ * Describes the status of a gRPC call for a message to the user, like {@link Reasons}.
+ *
+ * @hidden
+ */
 @Internal
 public final class GrpcReasons {
   private GrpcReasons() {}

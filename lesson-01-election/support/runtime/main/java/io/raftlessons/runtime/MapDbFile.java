@@ -19,7 +19,10 @@ import org.mapdb.DB;
  *
  * <p>A damaged file can make MapDB fail with any exception or error. This class turns all of them
  * into an IOException. Any thread may close the file at any time.
+ *
+ * @hidden
  */
+@Internal
 public final class MapDbFile implements Closeable {
   private static final String CONTENT = "content";
   private static final String FORMAT = "format";

@@ -6,6 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Knows the threads that the library has started for its loops and callbacks. On any other thread,
  * such as the one that opens a server or runs a simulation, the methods of this class do nothing.
+ *
+ * @hidden
  */
 @Internal
 public final class OwnThreads {

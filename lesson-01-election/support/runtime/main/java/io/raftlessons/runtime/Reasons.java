@@ -3,6 +3,8 @@ package io.raftlessons.runtime;
 /**
  * Describes an exception for a message to the user. Many exceptions, such as an {@code
  * EOFException}, have no message, so {@link Throwable#getMessage} would print "null".
+ *
+ * @hidden
  */
 @Internal
 public final class Reasons {

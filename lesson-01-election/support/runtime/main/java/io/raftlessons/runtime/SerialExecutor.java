@@ -8,7 +8,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 /**
  * Runs tasks on another executor, one at a time and in the order in which they were posted, even if
  * that executor has several threads. A task that blocks delays only the tasks of this object.
+ *
+ * @hidden
  */
+@Internal
 public final class SerialExecutor implements Executor {
   private final Executor executor;
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();

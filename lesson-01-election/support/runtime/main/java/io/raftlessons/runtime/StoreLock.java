@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
  * thread at a time can use the store. So a program can close a store at any moment: {@link #close}
  * waits for the running call, and all later calls fail. They also fail after the first failed
  * {@link #write}.
+ *
+ * @hidden
  */
+@Internal
 public final class StoreLock {
   /** A call that returns a value. */
   @FunctionalInterface

@@ -16,7 +16,10 @@ import org.slf4j.LoggerFactory;
 /**
  * An event loop on one daemon thread. Posting appends to a lock-free queue and wakes the thread
  * only if it sleeps. Many tasks do not delay the timers, and many timers do not delay the tasks.
+ *
+ * @hidden
  */
+@Internal
 public final class ThreadEventLoop implements EventLoop, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ThreadEventLoop.class);
 

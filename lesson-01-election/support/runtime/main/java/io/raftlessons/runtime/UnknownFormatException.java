@@ -5,7 +5,10 @@ import java.io.IOException;
 /**
  * Thrown if a file is intact but has a format that this release does not know. The file is not
  * damaged, so the remedy differs from that for damage.
+ *
+ * @hidden
  */
+@Internal
 public final class UnknownFormatException extends IOException {
   private static final long serialVersionUID = 1L;
 

@@ -2,12 +2,14 @@ package io.raftlessons.sim;
 
 import io.raftlessons.core.Effects;
 import io.raftlessons.core.RaftCore;
+import io.raftlessons.runtime.Internal;
 import io.raftlessons.wire.Envelope;
 
 /**
  * Observes a run from outside and throws a {@link Violation} when a rule is broken. A check sees
  * every step of every server, every message when it is sent, and every crash.
  */
+@Internal
 public interface Check {
   /**
    * Called after each step of a core.

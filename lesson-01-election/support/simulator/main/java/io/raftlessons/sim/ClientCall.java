@@ -1,5 +1,7 @@
 package io.raftlessons.sim;
 
+import io.raftlessons.runtime.Internal;
+
 /**
  * A call that a client made in a simulated world.
  *
@@ -8,4 +10,5 @@ package io.raftlessons.sim;
  * @param fromNanos virtual time of the call
  * @param toNanos virtual time of the result; the current time if there is none yet
  */
+@Internal
 public record ClientCall(String client, String text, boolean known, long fromNanos, long toNanos) {}

@@ -1,5 +1,6 @@
 package io.raftlessons.sim;
 
+import io.raftlessons.runtime.Internal;
 import io.raftlessons.sim.Plan.Kind;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.List;
  * <p>When the faults have ended, nothing is counted or left out any more. The run then waits for
  * events that must happen, and it would prove nothing to suppress those.
  */
+@Internal
 public final class DecisionFilter {
   private Plan plan = Plan.NOTHING;
 

@@ -4,6 +4,7 @@ import io.raftlessons.core.Effect.RoleChanged;
 import io.raftlessons.core.Effects;
 import io.raftlessons.core.RaftCore;
 import io.raftlessons.core.Role;
+import io.raftlessons.runtime.Internal;
 import io.raftlessons.wire.Envelope;
 import java.util.Map;
 import java.util.TreeMap;
@@ -13,6 +14,7 @@ import java.util.TreeMap;
  * gives at most one vote per term, terms never decrease, and a crash never undoes a vote or an
  * acknowledgement that was sent.
  */
+@Internal
 public final class ElectionChecks implements Check {
   private final ReachCounters reach;
 

@@ -6,6 +6,7 @@ import io.raftlessons.core.StepObserver;
 import io.raftlessons.election.Election;
 import io.raftlessons.election.ElectionNode;
 import io.raftlessons.runtime.FileStableStore;
+import io.raftlessons.runtime.Internal;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.stream.IntStream;
  * must agree on a leader, and it must stay the leader. After a {@link LastingFault}, the majority
  * must agree on a leader of its own.
  */
+@Internal
 public final class ElectionScenario implements Scenario {
   private static final long MILLI = 1_000_000;
 

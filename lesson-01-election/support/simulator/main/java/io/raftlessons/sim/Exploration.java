@@ -38,7 +38,7 @@ import java.util.function.LongSupplier;
  * <p>If a student's class has state that its {@code describe()} does not show, every violation
  * found is still real, but some runs within the scope may not be tried.
  */
-public final class Exploration {
+final class Exploration {
   /**
    * The limits of an exploration.
    *

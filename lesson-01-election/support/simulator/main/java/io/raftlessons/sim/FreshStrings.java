@@ -1,6 +1,7 @@
 package io.raftlessons.sim;
 
 import com.google.protobuf.ByteString;
+import io.raftlessons.runtime.Internal;
 import io.raftlessons.wire.Envelope;
 import io.raftlessons.wire.HardState;
 import io.raftlessons.wire.Server;
@@ -14,6 +15,7 @@ import io.raftlessons.wire.SnapshotMeta;
  * <p>The message stays the same object. When a generated message is asked for the bytes of a
  * string, it keeps only the bytes, and decodes them again when it is asked for the string.
  */
+@Internal
 public final class FreshStrings {
   private FreshStrings() {}
 

@@ -1,5 +1,6 @@
 package io.raftlessons.sim;
 
+import io.raftlessons.runtime.Internal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,7 @@ import java.util.function.BooleanSupplier;
  * contains a server with a correct clock. This class has its own random numbers, so the rest of a
  * run does not depend on it.
  */
+@Internal
 public final class JumpingClocks {
   private static final long MILLI = 1_000_000;
   private static final long MINUTE_MILLIS = 60_000;

@@ -1,5 +1,6 @@
 package io.raftlessons.sim;
 
+import io.raftlessons.runtime.Internal;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.TreeSet;
  * @param majority the voters that are not affected
  * @param words a description of the fault for readers
  */
+@Internal
 public record LastingFault(List<String> majority, String words) {
   private static final long SALT = 3_000_000_000L;
 

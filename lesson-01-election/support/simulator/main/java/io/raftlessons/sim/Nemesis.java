@@ -1,5 +1,6 @@
 package io.raftlessons.sim;
 
+import io.raftlessons.runtime.Internal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -9,6 +10,7 @@ import java.util.TreeSet;
 /**
  * Causes random faults until {@link #stop}, which repairs everything. Counts each kind of fault.
  */
+@Internal
 public final class Nemesis {
   private static final long MILLI = 1_000_000;
 

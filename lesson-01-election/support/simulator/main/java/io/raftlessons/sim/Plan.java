@@ -1,5 +1,6 @@
 package io.raftlessons.sim;
 
+import io.raftlessons.runtime.Internal;
 import java.util.BitSet;
 import java.util.EnumMap;
 import java.util.Locale;
@@ -13,6 +14,7 @@ import java.util.Map;
  * <p>The text form is, for example, {@code faults:1-4,6/messages:2-90}. Kinds without numbers are
  * omitted. Immutable.
  */
+@Internal
 public final class Plan {
   /** The kinds of decisions that a plan can change. */
   public enum Kind {

@@ -1,5 +1,6 @@
 package io.raftlessons.sim;
 
+import io.raftlessons.runtime.Internal;
 import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -8,6 +9,7 @@ import java.util.TreeMap;
  * Counts which faults and events a run has reached. A test that never met a fault proves nothing
  * about it, so batches print these counters and fail if one of them stays at zero.
  */
+@Internal
 public final class ReachCounters {
   private final SortedMap<String, long[]> counts = new TreeMap<>();
 

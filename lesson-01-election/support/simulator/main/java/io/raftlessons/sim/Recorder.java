@@ -2,11 +2,13 @@ package io.raftlessons.sim;
 
 import io.raftlessons.core.Effects;
 import io.raftlessons.core.RaftCore;
+import io.raftlessons.runtime.Internal;
 
 /**
  * Receives everything that happens in a simulated world, to record it for readers. A recorder must
  * not change anything: the run is the same without it.
  */
+@Internal
 public interface Recorder {
   /**
    * Called after each step of a core. The parameters are those of {@link Check#stepped}. Messages

@@ -1,8 +1,11 @@
 package io.raftlessons.sim;
 
+import io.raftlessons.runtime.Internal;
+
 /**
  * A kind of simulated run: the servers of a lesson, with faults and with checks from start to end.
  */
+@Internal
 public interface Scenario {
   /** Returns the name that the command to repeat a run uses. */
   String name();

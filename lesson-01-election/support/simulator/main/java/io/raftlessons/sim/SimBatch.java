@@ -1,5 +1,6 @@
 package io.raftlessons.sim;
 
+import io.raftlessons.runtime.Internal;
 import io.raftlessons.sim.Plan.Kind;
 import java.util.Locale;
 import java.util.function.Consumer;
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Runs many seeds of a scenario, within a budget of events. The first run that fails is reduced to
  * a small one (see {@link Plan}) and reported with a diagram and the command that repeats it.
  */
+@Internal
 public final class SimBatch {
   /**
    * The result of a batch without a failure.

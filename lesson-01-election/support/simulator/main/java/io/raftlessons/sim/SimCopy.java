@@ -3,6 +3,7 @@ package io.raftlessons.sim;
 import io.raftlessons.core.Effects;
 import io.raftlessons.core.RaftCore;
 import io.raftlessons.core.StepObserver;
+import io.raftlessons.runtime.Internal;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * of the server. The copy receives no messages, because the others send to the server's own
  * address. No check observes the copy itself.
  */
+@Internal
 public final class SimCopy {
   private final SimWorld world;
   private final String id;

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.raftlessons.runtime.Disk;
 import io.raftlessons.runtime.EventLoop;
 import io.raftlessons.runtime.Host;
+import io.raftlessons.runtime.Internal;
 import io.raftlessons.runtime.PeerIdentity;
 import io.raftlessons.runtime.StalledLink;
 import io.raftlessons.runtime.Transport;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * The host of a simulated server from one start to the next crash. Only the disk and the drift of
  * the clock stay the same after a restart.
  */
+@Internal
 public final class SimHost implements Host {
   private static final long EPOCH_MILLIS = 1_700_000_000_000L;
 

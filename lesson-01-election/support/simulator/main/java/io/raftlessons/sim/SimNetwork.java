@@ -1,6 +1,7 @@
 package io.raftlessons.sim;
 
 import io.raftlessons.runtime.ControlLane;
+import io.raftlessons.runtime.Internal;
 import io.raftlessons.runtime.StalledLink;
 import io.raftlessons.wire.Envelope;
 import io.raftlessons.wire.Envelope.BodyCase;
@@ -14,6 +15,7 @@ import java.util.function.Predicate;
  * The network between simulated servers. It delays, loses, duplicates and reorders messages at
  * random. A cut blocks one direction between two servers.
  */
+@Internal
 public final class SimNetwork {
   /** The current quality of the network. Delays are in nanoseconds. */
   public static final class Weather {

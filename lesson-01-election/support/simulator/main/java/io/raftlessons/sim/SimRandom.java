@@ -1,11 +1,13 @@
 package io.raftlessons.sim;
 
+import io.raftlessons.runtime.Internal;
 import java.util.random.RandomGenerator;
 
 /**
  * The random numbers of the simulator: SplitMix64, implemented here so that a seed gives the same
  * run on every JDK.
  */
+@Internal
 public final class SimRandom implements RandomGenerator {
   private long state;
 

@@ -4,6 +4,7 @@ import io.raftlessons.core.Effects;
 import io.raftlessons.core.RaftCore;
 import io.raftlessons.core.Role;
 import io.raftlessons.core.StepObserver;
+import io.raftlessons.runtime.Internal;
 import io.raftlessons.runtime.PeerIdentity;
 import io.raftlessons.wire.Envelope;
 import java.io.IOException;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A server that stops ends the run with a {@link Violation}. A server that stopped because its
  * disk was made to fail crashes instead, as its process would.
  */
+@Internal
 public final class SimWorld {
   /**
    * Starts a server on a host: opens its stores and creates the server. Runs on the host's I/O

@@ -14,7 +14,7 @@ import java.util.function.Function;
  * a message that is sent to n2, {@code n1>} a message that arrives from n1, {@code x} a lost
  * message and {@code *} a change of role.
  */
-public final class SpaceTimeDiagram {
+final class SpaceTimeDiagram {
   private static final int WIDTH = 30;
 
   private SpaceTimeDiagram() {}

@@ -1,5 +1,6 @@
 package io.raftlessons.sim;
 
+import io.raftlessons.runtime.Internal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <C> a choice
  */
+@Internal
 public final class StateSearch<C> {
   /** A system after a sequence of choices. */
   public interface State<C> {

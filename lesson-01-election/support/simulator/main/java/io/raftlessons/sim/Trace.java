@@ -1,6 +1,7 @@
 package io.raftlessons.sim;
 
 import io.raftlessons.core.Effect.RoleChanged;
+import io.raftlessons.runtime.Internal;
 import io.raftlessons.wire.Envelope;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -8,6 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The events of a run, or only the newest ones if there are more than the limit. */
+@Internal
 public final class Trace {
   /** The kinds of events. */
   public enum Kind {

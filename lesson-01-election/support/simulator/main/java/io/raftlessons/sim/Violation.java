@@ -1,6 +1,9 @@
 package io.raftlessons.sim;
 
+import io.raftlessons.runtime.Internal;
+
 /** Thrown if a run breaks a rule. Contains the name of the rule and what happened. */
+@Internal
 public final class Violation extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

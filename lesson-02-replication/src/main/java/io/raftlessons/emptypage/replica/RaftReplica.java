@@ -17,6 +17,7 @@ import io.raftlessons.emptypage.storage.SavedState;
 import io.raftlessons.emptypage.store.ReadServer;
 import io.raftlessons.emptypage.store.ReadServer.Probe;
 import io.raftlessons.emptypage.store.ReadServer.ReadOutside;
+import io.raftlessons.runtime.Internal;
 import io.raftlessons.wire.plain.Wire;
 import io.raftlessons.wire.plain.Wire.Packet;
 import java.util.ArrayDeque;
@@ -31,6 +32,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** Joins Raft to the disk, the network and a state machine of type M, on one thread. */
+@Internal
 public final class RaftReplica<M extends StateMachine> {
   /** The constructor of a Raft. */
   public interface RaftFactory {

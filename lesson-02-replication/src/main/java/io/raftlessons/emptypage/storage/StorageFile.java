@@ -1,6 +1,7 @@
 package io.raftlessons.emptypage.storage;
 
 import io.raftlessons.runtime.Disk;
+import io.raftlessons.runtime.Internal;
 import io.raftlessons.runtime.MapDbVolume;
 import java.io.Closeable;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import org.mapdb.DB;
  * Runs a storage on a MapDB file, and moves its state to a new file from time to time. MapDB does
  * not reuse all the space that it frees, so the file would grow although the log stays short.
  */
+@Internal
 public final class StorageFile implements Storage, Closeable {
   /** The constructor of a storage. */
   public interface Factory {

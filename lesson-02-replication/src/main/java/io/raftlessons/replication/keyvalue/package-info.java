@@ -4,6 +4,8 @@
  * carried out once (thesis section 6.3).
  */
 @NullMarked
+@Internal
 package io.raftlessons.replication.keyvalue;
 
+import io.raftlessons.runtime.Internal;
 import org.jspecify.annotations.NullMarked;

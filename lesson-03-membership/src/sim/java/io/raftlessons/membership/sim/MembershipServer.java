@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param level the consistency of the clients' reads
  */
-public record MembershipServer(MembershipNode node, ReadLevel level) implements SimMember {
+record MembershipServer(MembershipNode node, ReadLevel level) implements SimMember {
   @Override
   public String id() {
     return node.id();

@@ -38,7 +38,7 @@ import java.util.stream.IntStream;
  * the other servers. But the lost servers run again, and together they are a majority of the former
  * group. They must stop, and the recovered group must keep everything that it acknowledges.
  */
-public final class RecoveryScenario implements Scenario {
+final class RecoveryScenario implements Scenario {
   private static final long MILLI = 1_000_000;
   private static final long LIVENESS_BOUND = 20_000 * MILLI;
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param level the consistency of the clients' reads
  */
-public record RaftServer(Raft raft, ReadLevel level) implements SimMember {
+record RaftServer(Raft raft, ReadLevel level) implements SimMember {
   @Override
   public String id() {
     return raft.id();

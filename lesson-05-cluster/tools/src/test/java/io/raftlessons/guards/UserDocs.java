@@ -58,16 +58,19 @@ final class UserDocs {
   }
 
   private static List<String> pathsIn(Path root) throws IOException {
-    Optional<List<String>> committed = CommittedFiles.in(root);
-    return (committed.isPresent() ? committed.get() : allPathsIn(root))
-        .stream()
-            .filter(path -> FOR_USERS.matcher(path).matches())
-            .filter(path -> !ABOUT_OUR_CODE.matcher(path).matches())
-            .sorted()
-            .toList();
+    return allFiles(root).stream()
+        .filter(path -> FOR_USERS.matcher(path).matches())
+        .filter(path -> !ABOUT_OUR_CODE.matcher(path).matches())
+        .sorted()
+        .toList();
   }
 
-  private static List<String> allPathsIn(Path root) throws IOException {
+  /** Returns the {@link CommittedFiles}, or all files below the root if git cannot list them. */
+  static List<String> allFiles(Path root) throws IOException {
+    Optional<List<String>> committed = CommittedFiles.in(root);
+    if (committed.isPresent()) {
+      return committed.get();
+    }
     try (Stream<Path> files = Files.walk(root)) {
       return files.map(file -> root.relativize(file).toString().replace('\\', '/')).toList();
     }
