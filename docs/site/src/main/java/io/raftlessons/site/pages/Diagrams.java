@@ -49,14 +49,9 @@ final class Diagrams {
         PlayPage.html(play, Html.resource("embedded/play-servers.js")));
   }
 
-  /** Adds a page for each {@code ./lab trace NAME} in a text. */
+  /** Adds a page for each {@code ./lab trace NAME} in a text, unless the site has that page. */
   void addTracesNamedIn(Markdown text) throws IOException {
-    addTraces(scenarios("trace", text));
-  }
-
-  /** Adds the trace page of each named scenario, unless the site has that page. */
-  void addTraces(List<String> names) throws IOException {
-    for (String name : names) {
+    for (String name : scenarios("trace", text)) {
       Scenarios.Place place = Scenarios.find(name);
       for (LessonTraces lesson : TRACES) {
         if (lesson.lesson().equals(place.lesson()) && traced.add(name)) {
