@@ -104,7 +104,7 @@ final class AddressProbe {
     @Override
     public void ended(StreamEnd end) {
       // Only a process with the wanted id names its number in a refusal, or has the caller's id.
-      if (process != 0 || end.reason().equals(PeerService.idOfCaller(hello.from()))) {
+      if (process != 0 || end.isSameId(hello.from())) {
         finish(Optional.of(new PeerIdentity(process, 0)));
       }
       close();

@@ -213,10 +213,12 @@ final class PeerService {
 
   /** Accepts a stream and returns it, or refuses the stream and returns null. */
   @Nullable Stream open(Incoming call, StreamHeader hello) {
-    String refusalReason = refusalReason(hello);
-    if (refusalReason == null) {
-      refusalReason = versionLimit.refusalReason(hello.content());
+    StreamEnd wrongName = refusalOfNames(hello);
+    if (wrongName != null) {
+      refuse(call, wrongName);
+      return null;
     }
+    String refusalReason = versionLimit.refusalReason(hello.content());
     if (refusalReason != null) {
       refuse(call, StreamEnd.refused(refusalReason));
       return null;
@@ -265,32 +267,25 @@ final class PeerService {
     refuse(call, StreamEnd.refused(why));
   }
 
-  private @Nullable String refusalReason(StreamHeader hello) {
+  private @Nullable StreamEnd refusalOfNames(StreamHeader hello) {
     if (hello.cluster() != options.clusterFingerprint()) {
-      return "server "
-          + options.localId()
-          + " belongs to another cluster: "
-          + Long.toHexString(options.clusterFingerprint())
-          + ", not "
-          + Long.toHexString(hello.cluster());
+      return StreamEnd.refused(
+          "server "
+              + options.localId()
+              + " belongs to another cluster: "
+              + Long.toHexString(options.clusterFingerprint())
+              + ", not "
+              + Long.toHexString(hello.cluster()));
     }
     if (!hello.to().equals(options.localId())) {
-      return "this is server " + options.localId() + ", not " + hello.to();
+      return StreamEnd.refused("this is server " + options.localId() + ", not " + hello.to());
     }
     if (hello.from().equals(options.localId())) {
       return hello.process() == process
-          ? "server " + hello.from() + " has called itself"
-          : idOfCaller(hello.from());
+          ? StreamEnd.refused("server " + hello.from() + " has called itself")
+          : StreamEnd.sameId(hello.from());
     }
     return null;
-  }
-
-  /**
-   * Returns why a process refuses another process with its own id. {@link AddressProbe} recognizes
-   * this text, also from earlier versions, so the text must not change.
-   */
-  static String idOfCaller(String id) {
-    return "the id " + id + " already belongs to the server that was called";
   }
 
   /** Returns whether the process that opens a stream can be the peer itself. */

@@ -7,6 +7,8 @@ package io.raftlessons.runtime;
  * @param reason a sentence for the log, which may come from the peer
  */
 record StreamEnd(String code, String reason) {
+  private static final String SAME_ID = "ALREADY_EXISTS";
+
   /** A header or a frame is malformed. */
   static StreamEnd malformed(String reason) {
     return new StreamEnd("INVALID_ARGUMENT", reason);
@@ -15,6 +17,16 @@ record StreamEnd(String code, String reason) {
   /** The receiver does not accept the sender until somebody changes one of the two. */
   static StreamEnd refused(String reason) {
     return new StreamEnd("FAILED_PRECONDITION", reason);
+  }
+
+  /** The receiver is another process with the sender's id. */
+  static StreamEnd sameId(String id) {
+    return new StreamEnd(SAME_ID, sameIdReason(id));
+  }
+
+  /** Version 0.19 has no code for this refusal and compares the reason, so keep these words. */
+  private static String sameIdReason(String id) {
+    return "the id " + id + " already belongs to the server that was called";
   }
 
   static StreamEnd overLimit(String reason) {
@@ -45,7 +57,8 @@ record StreamEnd(String code, String reason) {
   /** Returns whether the peer has answered, but does not accept the stream. */
   boolean isRefusal() {
     return switch (code) {
-      case "FAILED_PRECONDITION",
+      case SAME_ID,
+          "FAILED_PRECONDITION",
           "INVALID_ARGUMENT",
           "UNIMPLEMENTED",
           "RESOURCE_EXHAUSTED",
@@ -53,6 +66,11 @@ record StreamEnd(String code, String reason) {
           true;
       default -> false;
     };
+  }
+
+  /** Returns whether the receiver has refused a sender with this id as {@link #sameId}. */
+  boolean isSameId(String id) {
+    return code.equals(SAME_ID) || reason.equals(sameIdReason(id));
   }
 
   boolean isInsecure() {

@@ -118,8 +118,10 @@ abstract class HandshakeContract extends NetworkFixture {
   void senderWithTheReceiversIdIsRefused() throws Exception {
     NetworkTransport b = start("b");
     StreamEnd status = answer(b, hello(StreamHeader.VERSION, "b", "b", "127.0.0.1:1"));
-    assertThat(status.code()).isEqualTo("FAILED_PRECONDITION");
-    assertThat(status.reason()).contains("the id b already belongs to the server that was called");
+    assertThat(status.code()).isEqualTo("ALREADY_EXISTS");
+    // Version 0.19 compares the whole reason, and sends it with another code.
+    assertThat(status.reason()).isEqualTo("the id b already belongs to the server that was called");
+    assertThat(StreamEnd.refused(status.reason()).isSameId("b")).isTrue();
     assertThat(stat(b, "learned")).isZero();
   }
 
