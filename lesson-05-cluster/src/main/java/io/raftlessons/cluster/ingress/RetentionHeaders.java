@@ -4,10 +4,10 @@ import com.google.common.base.Suppliers;
 import io.raftlessons.cluster.config.ValueType;
 import io.raftlessons.cluster.group.CallException;
 import io.raftlessons.cluster.idempotency.KeyRules;
-import io.raftlessons.cluster.idempotency.Refusals;
 import io.raftlessons.cluster.log.Rules.Rule;
+import io.raftlessons.cluster.services.ServiceCallException;
 import io.raftlessons.cluster.text.DurationText;
-import io.raftlessons.runtime.Reasons;
+import io.raftlessons.replication.keyvalue.wire.Reply;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -107,9 +107,29 @@ final class RetentionHeaders {
         .exceptionallyCompose(
             failure ->
                 CompletableFuture.failedFuture(
-                    Refusals.KEY_UNKNOWN.equals(Reasons.of(CallException.causeOf(failure)))
-                        ? invalid
-                        : failure));
+                    isUnknownKey(CallException.causeOf(failure)) ? invalid : failure));
+  }
+
+  /** A registered service refuses a new key as invalid. Its handler's errors have another type. */
+  private static boolean isUnknownKey(Throwable failure) {
+    return failure instanceof UnknownKeyException
+        || (failure instanceof ServiceCallException refusal && refusal.httpStatus() == 400);
+  }
+
+  /**
+   * Fails a call of a built-in service that has asked only for a known key, if its key is new. A
+   * stored answer may be invalid too, but it says when its key expires.
+   */
+  static void requireKnownKey(long retention, Reply reply) {
+    if (retention == KeyRules.KNOWN_KEY_ONLY
+        && reply.getStatus() == Reply.Status.INVALID
+        && reply.getKeyExpires() == 0) {
+      throw new UnknownKeyException();
+    }
+  }
+
+  private static final class UnknownKeyException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
   }
 
   /**

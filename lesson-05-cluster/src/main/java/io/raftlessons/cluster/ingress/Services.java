@@ -167,6 +167,7 @@ final class Services {
                 .orTimeout(deadline + SPARE_NANOS, TimeUnit.NANOSECONDS)
                 .thenAccept(
                     reply -> {
+                      RetentionHeaders.requireKnownKey(retention, reply);
                       RetentionHeaders.setExpiry(exchange, reply.getKeyExpires());
                       exchange.result(answer(handler, reply));
                     });

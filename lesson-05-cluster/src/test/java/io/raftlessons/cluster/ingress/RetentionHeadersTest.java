@@ -97,6 +97,14 @@ class RetentionHeadersTest {
   }
 
   @Test
+  void knownKeyKeepsItsStoredRefusalWhateverTheHeaderSays() {
+    ingress.send("/Counter/a/add", "POST", BodyPublishers.ofString("" + Long.MAX_VALUE));
+    HttpResponse<String> overflow = post("/Counter/a/add", "7d");
+    assertError(overflow, 400, "service");
+    assertThat(post("/Counter/a/add", "nonsense").body()).isEqualTo(overflow.body());
+  }
+
+  @Test
   void answersFromAStoredOutputSayWhenTheKeyExpires() {
     String id = post("/Bank/pay/send", "5m").headers().firstValue("x-restate-id").orElseThrow();
     ingress.services().finish("paid");
