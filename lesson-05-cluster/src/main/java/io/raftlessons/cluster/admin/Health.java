@@ -8,6 +8,7 @@ import io.raftlessons.cluster.archive.ArchiveStatus;
 import io.raftlessons.cluster.partition.CatchUpStatus;
 import io.raftlessons.cluster.services.monitor.JournalReport;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -22,6 +23,8 @@ import java.util.stream.Stream;
  * @param archive state of the archive to which snapshots are uploaded; empty if none is configured
  * @param problems one sentence for each problem that an operator should fix. The node keeps working
  *     despite these problems
+ * @param problemKinds the kind of each problem that commands treat in a special way, by its
+ *     sentence
  * @param notes one sentence for each fact that an operator should know, but need not fix
  * @param catchingUp the progress of this node; empty unless it is catching up
  * @param journals the room that the calls of registered services use; empty if the node has an
@@ -38,6 +41,8 @@ public record Health(
     @JsonInclude(Include.NON_ABSENT) Optional<Disk> disk,
     @JsonInclude(Include.NON_ABSENT) Optional<ArchiveStatus> archive,
     List<String> problems,
+    @JsonInclude(Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
+        Map<String, ProblemKind> problemKinds,
     @JsonInclude(Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY) List<String> notes,
     @JsonInclude(Include.NON_ABSENT) Optional<CatchUpStatus> catchingUp,
     @JsonInclude(Include.NON_ABSENT) Optional<JournalReport> journals,
@@ -68,17 +73,40 @@ public record Health(
     }
   }
 
+  /** The kinds of {@link #problems}. */
+  public enum ProblemKind {
+    /**
+     * A member lacks records or cannot acknowledge new ones. In an idle cluster, no figure shows
+     * the latter.
+     */
+    REPLICATION,
+    /** The disk is nearly full. {@link Health#disk} has the figures. */
+    DISK_SPACE,
+    OTHER
+  }
+
+  /** Returns the kind of one of the {@link #problems}. */
+  public ProblemKind kindOf(String problem) {
+    ProblemKind named = problemKinds.get(problem);
+    return named != null ? named : kindInVersion019(problem);
+  }
+
   /**
-   * Returns whether one of the {@link #problems} says that a member lacks records or cannot
-   * acknowledge new ones. In an idle cluster, no figure shows the latter. Released nodes report
-   * these problems only as text, so the beginnings of the sentences must not change.
+   * Returns the kind of a problem by its first words. Nodes of version 0.19 name no kinds, and the
+   * commands of that version look for the same words in the answers of this one.
    */
-  public static boolean concernsReplication(String problem) {
-    return Stream.of(
+  public static ProblemKind kindInVersion019(String problem) {
+    if (problem.startsWith("the disk of this node is at least 80 % full")) {
+      return ProblemKind.DISK_SPACE;
+    }
+    Stream<String> aboutReplication =
+        Stream.of(
             "this node is catching up",
             "the disk of this node hangs",
             "this leader ignores",
-            "large messages do not arrive")
-        .anyMatch(problem::startsWith);
+            "large messages do not arrive");
+    return aboutReplication.anyMatch(problem::startsWith)
+        ? ProblemKind.REPLICATION
+        : ProblemKind.OTHER;
   }
 }

@@ -127,7 +127,9 @@ public final class MemberAdmin implements AdminRoutes {
       try {
         work.run(request, leader());
       } catch (OperatorException e) {
-        throw new HttpResponseException(e.refused() ? 409 : 503, Reasons.of(e));
+        int code = e.refused() ? 409 : 503;
+        String error = ErrorJson.of(code, Reasons.of(e), Listener.ADMIN.label(), e.metadata());
+        AdminServer.json(request.status(code), error);
       } finally {
         free.release();
       }

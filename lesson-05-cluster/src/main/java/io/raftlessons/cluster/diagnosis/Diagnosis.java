@@ -3,6 +3,7 @@ package io.raftlessons.cluster.diagnosis;
 import com.google.common.collect.Maps;
 import io.raftlessons.cluster.admin.ClusterView;
 import io.raftlessons.cluster.admin.Health;
+import io.raftlessons.cluster.admin.Health.ProblemKind;
 import io.raftlessons.cluster.diagnosis.Roster.Node;
 import io.raftlessons.cluster.http.RequestFailure;
 import io.raftlessons.cluster.http.RequestFailure.Kind;
@@ -83,7 +84,7 @@ public final class Diagnosis {
     diagnosis.checkClocks();
     answers.forEach(diagnosis::checkHealth);
     // checkHealth has reported the disks with their figures, also those of older nodes.
-    diagnosis.checkProblems(problem -> !problem.equals(Health.Disk.NEARLY_FULL));
+    diagnosis.checkProblems(kind -> kind != ProblemKind.DISK_SPACE);
     return List.copyOf(diagnosis.problems);
   }
 
@@ -107,7 +108,7 @@ public final class Diagnosis {
             Maps.filterKeys(failures, members::contains));
     diagnosis.checkReplication(members::contains);
     members.forEach(diagnosis::checkWasAsked);
-    diagnosis.checkProblems(Health::concernsReplication);
+    diagnosis.checkProblems(kind -> kind == ProblemKind.REPLICATION);
     return List.copyOf(diagnosis.problems);
   }
 
@@ -448,8 +449,8 @@ public final class Diagnosis {
   }
 
   /** Reports the problems that the nodes have found, each one once. */
-  private void checkProblems(Predicate<String> isWanted) {
-    nodesBy(health -> health.problems().stream().filter(isWanted))
+  private void checkProblems(Predicate<ProblemKind> isWanted) {
+    nodesBy(health -> health.problems().stream().filter(one -> isWanted.test(health.kindOf(one))))
         .forEach((problem, names) -> add("%s: %s", String.join(", ", names), problem));
   }
 }

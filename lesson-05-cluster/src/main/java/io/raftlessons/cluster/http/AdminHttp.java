@@ -23,8 +23,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -32,6 +35,7 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -48,10 +52,16 @@ public final class AdminHttp {
     private static final long serialVersionUID = 1;
 
     private final int status;
+    private final TreeMap<String, String> metadata = new TreeMap<>();
 
     private AnswerException(String message, int status) {
       super(message);
       this.status = status;
+    }
+
+    /** Returns the member {@code metadata} of the answer; empty if the answer has none. */
+    public Map<String, String> metadata() {
+      return Collections.unmodifiableMap(metadata);
     }
 
     /** Returns whether this node cannot answer, but another node of the cluster perhaps can. */
@@ -215,8 +225,11 @@ public final class AdminHttp {
 
   private static AnswerException error(HttpResponse<?> response, String body) {
     String message = "the node answered " + response.statusCode();
+    Map<String, String> metadata = new TreeMap<>();
     try {
-      message = JSON.readTree(body.isEmpty() ? "{}" : body).path("message").asString(message);
+      JsonNode json = JSON.readTree(body.isEmpty() ? "{}" : body);
+      message = json.path("message").asString(message);
+      json.path("metadata").forEachEntry((name, value) -> metadata.put(name, value.asString("")));
     } catch (JacksonException e) {
       LoggerFactory.getLogger(AdminHttp.class).debug("{} answered {}", response.uri(), body, e);
     }
@@ -227,7 +240,9 @@ public final class AdminHttp {
               .formatted(response.uri().getRawAuthority()),
           421);
     }
-    return new AnswerException(message, response.statusCode());
+    AnswerException error = new AnswerException(message, response.statusCode());
+    error.metadata.putAll(metadata);
+    return error;
   }
 
   /**

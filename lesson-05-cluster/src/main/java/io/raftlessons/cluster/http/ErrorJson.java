@@ -24,7 +24,8 @@ public final class ErrorJson {
   /**
    * As {@link #of(int, String, String)}, with a member {@code metadata} unless that is empty.
    *
-   * @param metadata what a handler has added to its terminal error, by name
+   * @param metadata facts for programs by name, such as those that a handler has added to its
+   *     terminal error
    */
   public static String of(int code, String message, String source, Map<String, String> metadata) {
     ObjectNode json =

@@ -14,8 +14,9 @@ import io.raftlessons.cluster.http.AdminHttp;
 import io.raftlessons.cluster.http.AdminHttp.AnswerException;
 import io.raftlessons.cluster.http.RequestFailure;
 import io.raftlessons.cluster.launcher.PatientClient.Reply;
-import io.raftlessons.cluster.operator.OperatorClient;
+import io.raftlessons.cluster.operator.OperatorException;
 import io.raftlessons.cluster.text.TerminalText;
+import io.raftlessons.runtime.Reasons;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpConnectTimeoutException;
@@ -223,7 +224,8 @@ final class RunningCluster {
     nodes.sort(Comparator.comparing(node -> !status.leader().equals(Optional.of(node.getKey()))));
     long deadline = System.nanoTime() + limit.toNanos();
     String last = "no node is running; 'cluster start N' starts one";
-    String earlier = "";
+    boolean perhapsMade = false;
+    boolean lastSaysSo = false;
     boolean again;
     do {
       again = false;
@@ -236,13 +238,18 @@ final class RunningCluster {
           }
           last = TerminalText.line(AdminHttp.reason(e));
           Throwable cause = e.getCause();
-          if (last.endsWith(OperatorClient.PERHAPS_MADE)) {
-            last = last.replace(OperatorClient.PERHAPS_MADE, "");
-            earlier = OperatorClient.PERHAPS_MADE;
-          }
+          lastSaysSo = false;
           if (cause instanceof AnswerException answer) {
+            lastSaysSo = OperatorException.isPerhapsMade(last, answer.metadata());
+            perhapsMade |= lastSaysSo;
+            String lastAnswer = answer.metadata().get(OperatorException.LAST_ANSWER_KEY);
+            if (lastAnswer != null) { // The node has counted only the seconds of the last attempt.
+              last =
+                  TerminalText.line(
+                      Reasons.of(OperatorException.noLeader(limit, lastAnswer, lastSaysSo)));
+            }
             if (!answer.misdirected()) {
-              throw new CommandException(last + earlier, e);
+              throw new CommandException(withOutcome(last, perhapsMade && !lastSaysSo), e);
             }
             again |= answer.passing();
           } else {
@@ -250,9 +257,7 @@ final class RunningCluster {
             boolean sent =
                 !(cause instanceof ConnectException
                     || cause instanceof HttpConnectTimeoutException);
-            if (sent && !method.equals("GET")) {
-              earlier = OperatorClient.PERHAPS_MADE;
-            }
+            perhapsMade |= sent && !method.equals("GET");
           }
         }
       }
@@ -261,10 +266,11 @@ final class RunningCluster {
         Uninterruptibles.sleepUninterruptibly(PAUSE);
       }
     } while (again);
-    // The node has counted only the seconds of the last attempt.
-    String all = "no leader was found within " + limit.toSeconds();
-    throw new CommandException(
-        last.replaceFirst("no leader was found within [0-9]+", all) + earlier);
+    throw new CommandException(withOutcome(last, perhapsMade && !lastSaysSo));
+  }
+
+  private static String withOutcome(String message, boolean isUnknown) {
+    return isUnknown ? message + OperatorException.PERHAPS_MADE : message;
   }
 
   /** Returns the views of all nodes that answer, by the name of the node. */

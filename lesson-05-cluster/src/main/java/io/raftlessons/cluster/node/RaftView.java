@@ -7,6 +7,7 @@ import io.raftlessons.cluster.admin.ClusterView.Log;
 import io.raftlessons.cluster.admin.ClusterView.Member;
 import io.raftlessons.cluster.admin.ClusterView.Sending;
 import io.raftlessons.cluster.admin.Health;
+import io.raftlessons.cluster.admin.Health.ProblemKind;
 import io.raftlessons.cluster.admin.NodeView;
 import io.raftlessons.cluster.archive.Archive;
 import io.raftlessons.cluster.archive.ArchiveStatus;
@@ -33,6 +34,7 @@ import io.raftlessons.wire.SnapshotMeta;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -114,6 +116,7 @@ record RaftView(
   @Override
   public Health health() {
     Optional<CatchUpStatus> catchingUp = node.partitions().catchingUp();
+    Map<String, ProblemKind> kinds = problemsWithKinds(catchingUp);
     return new Health(
         notReady().orElse(Health.OK),
         name(),
@@ -122,7 +125,8 @@ record RaftView(
         version,
         space.latest(),
         archive.map(Archive::status),
-        problems(catchingUp),
+        Stream.concat(kinds.keySet().stream(), otherProblems().stream()).toList(),
+        kinds,
         Stream.concat(calls().notes().stream(), node.capacity().messageLimitNote().stream())
             .toList(),
         catchingUp,
@@ -179,18 +183,27 @@ record RaftView(
         .or(ingressNotReady);
   }
 
-  private List<String> problems(Optional<CatchUpStatus> catchingUp) {
+  private Map<String, ProblemKind> problemsWithKinds(Optional<CatchUpStatus> catchingUp) {
+    List<String> ofReplication = new ArrayList<>(refusedMembers(raft().refusedMembers()));
+    ofReplication.addAll(StalledLinkWatch.problems(name(), transport.stalledLinks()));
+    hungDisk(pendingSync()).ifPresent(ofReplication::add);
+    catchingUp.map(CatchUpStatus::warning).ifPresent(ofReplication::add);
+    Map<String, ProblemKind> kinds = new LinkedHashMap<>();
+    ofReplication.forEach(problem -> kinds.put(problem, ProblemKind.REPLICATION));
+    space
+        .latest()
+        .flatMap(Health.Disk::warning)
+        .ifPresent(problem -> kinds.put(problem, ProblemKind.DISK_SPACE));
+    return kinds;
+  }
+
+  private List<String> otherProblems() {
     List<String> problems =
-        new ArrayList<>(
-            problems(raft().refusedMembers(), transport.copies(), transport.refusals()));
-    problems.addAll(StalledLinkWatch.problems(name(), transport.stalledLinks()));
-    hungDisk(pendingSync()).ifPresent(problems::add);
-    space.latest().flatMap(Health.Disk::warning).ifPresent(problems::add);
+        new ArrayList<>(refusedConnections(transport.copies(), transport.refusals()));
     raft()
         .logTime()
         .flatMap(time -> distantLogTime(Duration.between(time, raft().quorumTime().orElse(time))))
         .ifPresent(problems::add);
-    catchingUp.map(CatchUpStatus::warning).ifPresent(problems::add);
     tooFewVoters(new MemberNames(raft()).voters().size(), config.get(Settings.DEFAULT_REPLICATION))
         .ifPresent(problems::add);
     problems.addAll(otherClusters.problems());
@@ -242,14 +255,11 @@ record RaftView(
   }
 
   /**
-   * Returns one sentence for each problem.
+   * Returns a problem for each refused member.
    *
    * @param refused members whose disks this leader refuses, with the reason
-   * @param clones second processes that use a member's name, with the address where they listen
-   * @param refusals nodes that refuse connections from this node, with the reason
    */
-  static List<String> problems(
-      Map<String, String> refused, Map<String, String> clones, Map<String, String> refusals) {
+  static List<String> refusedMembers(Map<String, String> refused) {
     List<String> problems = new ArrayList<>();
     refused.forEach(
         (name, why) -> {
@@ -263,6 +273,17 @@ record RaftView(
                   number,
                   number));
         });
+    return problems;
+  }
+
+  /**
+   * Returns a problem for each process that this node refuses, or that refuses this node.
+   *
+   * @param clones second processes that use a member's name, with the address where they listen
+   * @param refusals nodes that refuse connections from this node, with the reason
+   */
+  static List<String> refusedConnections(Map<String, String> clones, Map<String, String> refusals) {
+    List<String> problems = new ArrayList<>();
     clones.forEach(
         (name, address) ->
             problems.add(

@@ -43,10 +43,6 @@ public final class OperatorClient {
    */
   public static final Duration LEADER_LIMIT = Duration.ofSeconds(5);
 
-  /** The end of a message if the outcome of a change is unknown. */
-  public static final String PERHAPS_MADE =
-      ". An earlier attempt may have succeeded or may still be running: check 'cluster members'";
-
   /**
    * The deadline of calls whose duration depends on the size of the state; in effect there is none.
    * Such a call ends if it stalls, or if the pings of {@link NodeCalls} find the node dead.
@@ -351,7 +347,7 @@ public final class OperatorClient {
           perhapsMade |= answer.getFailed().getPerhapsMade();
           why = asked + ": " + answer.getFailed().getWhy();
         } else if (answer.hasFailed()) {
-          throw failure(true, answer.getFailed().getWhy(), perhapsMade);
+          throw new OperatorException(true, answer.getFailed().getWhy(), perhapsMade);
         } else {
           last = asked;
           return answer;
@@ -370,11 +366,6 @@ public final class OperatorClient {
       }
       Thread.sleep(PAUSE_MILLIS);
     } while (System.nanoTime() - start < search.toNanos());
-    String what = "no leader was found within %d s. Last answer: %s";
-    throw failure(false, String.format(Locale.ROOT, what, search.toSeconds(), why), perhapsMade);
-  }
-
-  private static OperatorException failure(boolean refused, String why, boolean perhapsMade) {
-    return new OperatorException(refused, perhapsMade ? why + PERHAPS_MADE : why);
+    throw OperatorException.noLeader(search, why, perhapsMade);
   }
 }

@@ -70,6 +70,7 @@ public final class FakeNode implements NodeView {
         Optional.of(new Disk(1 << 30, 4L << 30)),
         Optional.of(archive),
         problems,
+        Map.of(),
         List.of(),
         Optional.empty(),
         Optional.of(calls().journals()),

@@ -312,6 +312,18 @@ class DiagnosisTest {
   }
 
   @Test
+  void kindOfAProblemCountsWhateverItsWordsAre() {
+    String problems =
+        """
+        ["slow", "full", "new"],
+        "problem_kinds": {"slow": "replication", "full": "disk_space", "new": "of a later version"}
+        """;
+    answer("node-2", "follower", HEALTH.replace("[]", problems), 0);
+    assertThat(problemsOfMembers()).containsExactly("node-2: slow");
+    assertThat(problems()).containsExactlyInAnyOrder("node-2: slow", "node-2: new");
+  }
+
+  @Test
   void memberThatTheLauncherDoesNotListHasNotCaughtUp() {
     answers.remove("node-3");
     status = status.replace("node-3", "node-4");

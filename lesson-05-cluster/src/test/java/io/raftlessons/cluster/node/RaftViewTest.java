@@ -16,16 +16,16 @@ import org.junit.jupiter.api.Test;
 class RaftViewTest {
   @Test
   void eachProblemNamesTheNodeAndWhatToDo() {
-    assertThat(
-            RaftView.problems(
-                Map.of("node-2", "its disk was restored"),
-                Map.of("node-3", "10.0.0.9:5122"),
-                Map.of("node-4", "UNAVAILABLE: busy")))
+    assertThat(RaftView.refusedMembers(Map.of("node-2", "its disk was restored")))
         .containsExactly(
             "this leader ignores the votes and acknowledgements of node-2: its disk was restored."
                 + " Keep a copy of its data directory, which may have writes that this cluster lacks."
                 + " If reads at this leader show all your data,"
-                + " replace the node: 'cluster remove 2', then 'cluster add 2'",
+                + " replace the node: 'cluster remove 2', then 'cluster add 2'");
+    assertThat(
+            RaftView.refusedConnections(
+                Map.of("node-3", "10.0.0.9:5122"), Map.of("node-4", "UNAVAILABLE: busy")))
+        .containsExactly(
             "a second process at 10.0.0.9:5122 uses the name node-3 and is refused. One of the two"
                 + " has a copied name or cloned data, and must not run. If the real node-3 is the"
                 + " refused one, add it again with its address",
@@ -54,7 +54,8 @@ class RaftViewTest {
 
   @Test
   void healthyNodeHasNoProblems() {
-    assertThat(RaftView.problems(Map.of(), Map.of(), Map.of())).isEmpty();
+    assertThat(RaftView.refusedMembers(Map.of())).isEmpty();
+    assertThat(RaftView.refusedConnections(Map.of(), Map.of())).isEmpty();
   }
 
   @Test
@@ -65,14 +66,14 @@ class RaftViewTest {
   }
 
   @Test
-  void problemsThatForbidStoppingAnotherNodeConcernReplication() {
+  void version019RecognizesTheProblemsThatForbidStoppingAnotherNode() {
     List<String> problems =
         List.of(
             RaftView.hungDisk(Duration.ofSeconds(3)).orElseThrow(),
-            RaftView.problems(Map.of("node-2", "its disk was restored"), Map.of(), Map.of()).get(0),
+            RaftView.refusedMembers(Map.of("node-2", "its disk was restored")).get(0),
             StalledLinkWatch.problems("node-1", List.of(new StalledLink("node-1", "node-2")))
                 .get(0),
             new CatchUpStatus(5, Optional.empty()).warning());
-    assertThat(problems).allMatch(Health::concernsReplication);
+    assertThat(problems).map(Health::kindInVersion019).containsOnly(Health.ProblemKind.REPLICATION);
   }
 }

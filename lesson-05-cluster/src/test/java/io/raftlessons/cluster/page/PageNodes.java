@@ -229,6 +229,7 @@ public final class PageNodes implements AutoCloseable, Drills {
           Optional.empty(),
           Optional.of(new ArchiveStatus("s3://b/p", 1_000, 1_000, 1, 0, Optional.empty())),
           List.of(),
+          Map.of(),
           List.of(),
           Optional.empty(),
           Optional.empty(),
