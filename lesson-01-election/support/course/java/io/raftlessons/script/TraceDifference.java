@@ -1,5 +1,6 @@
 package io.raftlessons.script;
 
+import io.raftlessons.course.steps.LineDiff;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -14,12 +15,6 @@ final class TraceDifference {
   private final List<String> expected;
   private final List<Trace.Line> happened;
   private final int eventsAtEnd;
-
-  /**
-   * {@code same[i][j]} is the largest number of lines that {@code expected} from i on and {@code
-   * happened} from j on have in common, in the same order.
-   */
-  private final int[][] same;
 
   private final StringBuilder text = new StringBuilder();
   private String step = "";
@@ -56,28 +51,16 @@ final class TraceDifference {
       happened.add(new Trace.Line(comparedRun.lines().get(i), events));
     }
     this.eventsAtEnd = eventsAtEnd;
-    same = new int[expected.size() + 1][happened.size() + 1];
-    for (int i = expected.size() - 1; i >= 0; i--) {
-      for (int j = happened.size() - 1; j >= 0; j--) {
-        same[i][j] =
-            isSame(i, j) ? 1 + same[i + 1][j + 1] : Math.max(same[i + 1][j], same[i][j + 1]);
-      }
-    }
     compare();
     place = isEmpty() ? "" : file + ":" + (line + comparedScript.position(firstExpected)) + ":\n";
-  }
-
-  private boolean isSame(int i, int j) {
-    return expected.get(i).equals(happened.get(j).text());
   }
 
   private void compare() {
     int i = 0;
     int j = 0;
     boolean inFirst = true;
-    while (i < expected.size() || j < happened.size()) {
-      boolean both = i < expected.size() && j < happened.size();
-      if (both && isSame(i, j)) {
+    for (String line : LineDiff.of(expected, texts(happened))) {
+      if (line.startsWith(" ")) {
         inFirst = firstExpected < 0;
         i++;
         j++;
@@ -87,7 +70,7 @@ final class TraceDifference {
         firstExpected = i;
         firstHappened = j;
       }
-      if (j == happened.size() || (both && same[i + 1][j] >= same[i][j + 1])) {
+      if (line.startsWith("-")) {
         isMissing |= inFirst;
         add(EXPECTED, expected, i++);
       } else {

@@ -14,8 +14,11 @@ public final class LineDiff {
    * it is removed, with "+" if it is added, and else with a space.
    */
   public static List<String> of(String before, String after) {
-    List<String> old = lines(before);
-    List<String> now = lines(after);
+    return of(lines(before), lines(after));
+  }
+
+  /** Does the same as {@link #of(String, String)} for two lists of lines. */
+  public static List<String> of(List<String> old, List<String> now) {
     // The length of the longest common subsequence of the lines from i and from j on
     int[][] common = new int[old.size() + 1][now.size() + 1];
     for (int i = old.size() - 1; i >= 0; i--) {
@@ -42,7 +45,10 @@ public final class LineDiff {
     return diff;
   }
 
-  /** Returns the changed lines of {@link #of} with their neighbours, and "..." for each gap. */
+  /**
+   * Returns the changed lines of {@link #of(String, String)} with their neighbours, and "..." for
+   * each gap.
+   */
   public static List<String> changes(String before, String after) {
     List<String> all = of(before, after);
     List<String> shown = new ArrayList<>();
