@@ -11,6 +11,7 @@ import io.raftlessons.replication.keyvalue.KeyValueCommands;
 import io.raftlessons.replication.keyvalue.KeyValueMachine;
 import io.raftlessons.replication.keyvalue.wire.Request;
 import io.raftlessons.runtime.FileStableStore;
+import io.raftlessons.runtime.FileTrees;
 import io.raftlessons.runtime.InmemTransport;
 import io.raftlessons.runtime.RealDisk;
 import io.raftlessons.runtime.RealHost;
@@ -18,7 +19,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -26,7 +26,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * Shows lesson 3 in one run. A group of one server grows to three, transfers its leadership,
@@ -114,19 +113,11 @@ final class MembershipDemo {
     checkElectionQuorum("s1");
     count();
     requireNonNull(running.remove("s3")).stop();
-    empty(directory.resolve("s3"));
+    FileTrees.delete(directory.resolve("s3"));
     say.accept("s3 is stopped, and its disk is emptied");
     start("s3");
     await().atMost(SOON).until(() -> node("s3").failure().isPresent());
     say.accept("s3 is started and stops: " + node("s3").failure().orElseThrow().getMessage());
-  }
-
-  private static void empty(Path root) throws IOException {
-    try (Stream<Path> files = Files.walk(root)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
-    }
   }
 
   private MembershipNode node(String id) {

@@ -7,6 +7,7 @@ import io.raftlessons.replication.ReleasableSnapshot;
 import io.raftlessons.replication.StateMachine;
 import io.raftlessons.replication.StateMachine.Command;
 import io.raftlessons.replication.StateMachine.Snapshot;
+import io.raftlessons.runtime.FileTrees;
 import io.raftlessons.runtime.Reasons;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -16,7 +17,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -25,7 +25,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Calls one instance of the machine as a server does, and reports its exceptions as mismatches. */
@@ -248,10 +247,8 @@ final class MachineReplica<M extends StateMachine> implements AutoCloseable {
     if (directory == null) {
       return;
     }
-    try (Stream<Path> paths = Files.walk(directory)) {
-      for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(path);
-      }
+    try {
+      FileTrees.delete(directory);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -5,6 +5,7 @@ import io.raftlessons.course.bugs.ZooJvm;
 import io.raftlessons.course.exercise.Starter;
 import io.raftlessons.course.testrun.Outcome;
 import io.raftlessons.course.testrun.Outcome.Colour;
+import io.raftlessons.runtime.FileTrees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,8 +56,7 @@ final class ControlRun {
         passed.add(outcome.test());
       }
     } finally {
-      GradeFolder.deleteAllIn(root);
-      Files.delete(root);
+      FileTrees.delete(root);
     }
   }
 }

@@ -11,6 +11,7 @@ import io.raftlessons.course.grading.SeparateExercise.Part;
 import io.raftlessons.course.grading.SeparateScore;
 import io.raftlessons.course.hunt.Hunt;
 import io.raftlessons.course.testrun.Grade;
+import io.raftlessons.runtime.FileTrees;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -18,7 +19,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -227,8 +227,7 @@ public final class GradeFolder {
           List.of(),
           Map.of());
     } finally {
-      deleteAllIn(work);
-      Files.delete(work);
+      FileTrees.delete(work);
     }
   }
 
@@ -384,16 +383,6 @@ public final class GradeFolder {
       out.println(
           "These submissions are not in the tables for Moodle and Canvas, because their students are unknown: "
               + String.join(", ", unknown));
-    }
-  }
-
-  static void deleteAllIn(Path directory) throws IOException {
-    try (Stream<Path> all = Files.walk(directory)) {
-      for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-        if (!path.equals(directory)) {
-          Files.delete(path);
-        }
-      }
     }
   }
 }

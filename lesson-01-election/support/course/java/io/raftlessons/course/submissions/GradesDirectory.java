@@ -1,6 +1,7 @@
 package io.raftlessons.course.submissions;
 
 import io.raftlessons.course.UsageException;
+import io.raftlessons.runtime.FileTrees;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -31,11 +32,11 @@ final class GradesDirectory {
       Path kept =
           Files.createDirectories(grades.resolveSibling(grades.getFileName() + "-" + earlier));
       requireOutside(submissions, kept);
-      GradeFolder.deleteAllIn(kept);
+      FileTrees.deleteContent(kept);
       copyAll(grades, kept); // The directory itself may be a mount point, which cannot be renamed.
       out.println("The last results of the track " + earlier + " have moved to " + kept);
     }
-    GradeFolder.deleteAllIn(grades);
+    FileTrees.deleteContent(grades);
     if (track.isPresent()) {
       Files.writeString(trackFile, track.get().name() + "\n");
     }

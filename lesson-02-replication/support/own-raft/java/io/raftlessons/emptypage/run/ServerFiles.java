@@ -9,6 +9,7 @@ import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
 import io.raftlessons.emptypage.storage.PlainStorage;
 import io.raftlessons.emptypage.storage.SavedState;
 import io.raftlessons.emptypage.storage.Storage;
+import io.raftlessons.runtime.FileTrees;
 import io.raftlessons.runtime.RealDisk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,7 +17,6 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Keeps the data of one server readable when the student replaces a class that writes it. The data
@@ -61,7 +61,7 @@ record ServerFiles(Path directory) {
           DataDirectory.open(directory.resolve(old.get()), oldStorage, oldFile, false)) {
         write(files.state().saved(), files.state().snapshot(), storage, file);
       }
-      deleteTree(old.get());
+      FileTrees.delete(directory.resolve(old.get()));
     }
     new RealDisk(directory).syncDirectory(""); // a killed process may not have synced its rename
     return DataDirectory.open(
@@ -80,8 +80,8 @@ record ServerFiles(Path directory) {
   private void write(Saved saved, Snapshot snapshot, Class<?> storage, Class<?> file)
       throws IOException {
     RealDisk disk = new RealDisk(directory);
-    deleteTree(UNFINISHED);
     Path copy = directory.resolve(UNFINISHED);
+    FileTrees.delete(copy);
     try (DataDirectory files = DataDirectory.open(copy, storage, file, true)) {
       files.state().save(saved, snapshot);
     }
@@ -104,21 +104,11 @@ record ServerFiles(Path directory) {
   void delete() throws IOException {
     for (String name : names()) {
       if (name.matches(String.join("|", FOLDER, UNFINISHED, RELEASED))) {
-        deleteTree(name);
+        FileTrees.delete(directory.resolve(name));
       }
     }
     if (names().isEmpty()) {
       Files.deleteIfExists(directory);
-    }
-  }
-
-  private void deleteTree(String name) throws IOException {
-    if (Files.exists(directory.resolve(name))) {
-      try (Stream<Path> tree = Files.walk(directory.resolve(name))) {
-        for (Path path : tree.sorted(Comparator.reverseOrder()).toList()) {
-          Files.delete(path);
-        }
-      }
     }
   }
 

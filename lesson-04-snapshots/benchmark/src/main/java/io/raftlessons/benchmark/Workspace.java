@@ -1,13 +1,12 @@
 package io.raftlessons.benchmark;
 
+import io.raftlessons.runtime.FileTrees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CancellationException;
-import java.util.stream.Stream;
 
 /**
  * Owns the processes and the data of the benchmark, so that one call removes them all. The methods
@@ -47,13 +46,7 @@ final class Workspace implements AutoCloseable {
     processes.forEach(Process::destroyForcibly);
     processes.forEach(process -> process.onExit().join());
     processes.clear();
-    if (Files.exists(directory)) {
-      try (Stream<Path> files = Files.walk(directory)) {
-        for (Path file : files.skip(1).sorted(Comparator.reverseOrder()).toList()) {
-          Files.delete(file);
-        }
-      }
-    }
+    FileTrees.deleteContent(directory);
   }
 
   /** Throws a {@link CancellationException} if the workspace is closed. */

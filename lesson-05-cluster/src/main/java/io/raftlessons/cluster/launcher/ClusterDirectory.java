@@ -1,7 +1,6 @@
 package io.raftlessons.cluster.launcher;
 
 import com.google.common.io.MoreFiles;
-import com.google.common.io.RecursiveDeleteOption;
 import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.ClusterIdentity;
 import io.raftlessons.cluster.config.LocalFiles;
@@ -9,6 +8,7 @@ import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.control.ControlFile;
 import io.raftlessons.cluster.node.DirectoryWatch;
 import io.raftlessons.runtime.DesktopFiles;
+import io.raftlessons.runtime.FileTrees;
 import io.raftlessons.runtime.PortableFiles;
 import io.raftlessons.runtime.PrivateFiles;
 import java.io.Closeable;
@@ -17,7 +17,6 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -183,13 +182,13 @@ final class ClusterDirectory {
   long restore(ClusterIdentity identity, NodeMaker maker) throws IOException {
     refuseForeignFiles();
     Path unfinished = root.resolve(UNFINISHED);
-    deleteTree(unfinished);
+    FileTrees.delete(unfinished);
     PrivateFiles.createSubdirectory(unfinished);
     long index;
     try {
       index = maker.make(identity, unfinished);
     } catch (IOException | RuntimeException e) {
-      deleteTree(unfinished);
+      FileTrees.delete(unfinished);
       throw e;
     }
     try (Stream<Path> made = Files.list(unfinished)) {
@@ -200,7 +199,7 @@ final class ClusterDirectory {
     // After a power failure, the identity must not exist without the directories of the nodes.
     PortableFiles.syncDirectory(root);
     write(ClusterIdentity.FILE, identity.json());
-    deleteTree(unfinished);
+    FileTrees.delete(unfinished);
     return index;
   }
 
@@ -294,7 +293,7 @@ final class ClusterDirectory {
   /** Deletes a node's data. The node must not run, and the caller must hold the lock. */
   void deleteNode(int node) {
     try {
-      deleteTree(node(node));
+      FileTrees.delete(node(node));
     } catch (IOException e) {
       throw new CommandException("cannot delete " + node(node) + ": " + LocalFiles.reason(e), e);
     }
@@ -336,7 +335,7 @@ final class ClusterDirectory {
    */
   List<String> wipe() throws IOException {
     for (String name : ownNames()) {
-      deleteTree(root.resolve(name));
+      FileTrees.delete(root.resolve(name));
     }
     // Delete this file last, so that an interrupted wipe can be repeated.
     Files.deleteIfExists(root.resolve(ClusterIdentity.FILE));
@@ -349,12 +348,6 @@ final class ClusterDirectory {
       }
     }
     return left;
-  }
-
-  static void deleteTree(Path path) throws IOException {
-    if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
-      MoreFiles.deleteRecursively(path, RecursiveDeleteOption.ALLOW_INSECURE);
-    }
   }
 
   /** Replaces a file. The new content is durable when the method returns. */

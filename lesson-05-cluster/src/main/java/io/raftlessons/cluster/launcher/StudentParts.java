@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.launcher;
 
+import io.raftlessons.runtime.FileTrees;
 import io.raftlessons.runtime.PrivateFiles;
 import java.io.IOException;
 import java.net.URISyntaxException;
@@ -59,7 +60,7 @@ record StudentParts(List<Integer> lessons, Optional<Path> classes) {
       List<Integer> lessons = named(wanted, files);
       List<Path> sources = new ArrayList<>();
       lessons.forEach(lesson -> sources.addAll(files.getOrDefault(lesson, List.of())));
-      ClusterDirectory.deleteTree(into);
+      FileTrees.delete(into);
       PrivateFiles.createSubdirectory(into);
       compile(sources, into);
       return new StudentParts(lessons, Optional.of(into));

@@ -1,12 +1,11 @@
 package io.raftlessons.cluster.node;
 
-import com.google.common.io.MoreFiles;
-import com.google.common.io.RecursiveDeleteOption;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.raftlessons.cluster.archive.Archive;
 import io.raftlessons.cluster.partition.CatchUpStatus;
 import io.raftlessons.replication.StateMachine;
 import io.raftlessons.runtime.EventLoop;
+import io.raftlessons.runtime.FileTrees;
 import io.raftlessons.runtime.RealDisk;
 import io.raftlessons.runtime.Reasons;
 import io.raftlessons.snapshots.FileSnapshotStore;
@@ -87,7 +86,7 @@ record StateRescue(Node node, EventLoop apply, Archive archive) {
       source = write(image, scratch);
     } finally {
       // The open file stays readable, and nothing remains if the process ends during the upload.
-      MoreFiles.deleteRecursively(scratch, RecursiveDeleteOption.ALLOW_INSECURE);
+      FileTrees.delete(scratch);
     }
     try (source) {
       archive.rescue(source, image.lsns()).join();

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftlessons.cluster.config.Settings.Listener;
 import io.raftlessons.cluster.http.LocalHttp;
+import io.raftlessons.runtime.FileTrees;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -101,7 +102,7 @@ public final class NodeArchive {
               .filter(entry -> Files.exists(entry) && !entry.endsWith("test-classes"))
               .toList();
       if (!isCurrent(program)) {
-        ClusterDirectory.deleteTree(DIRECTORY);
+        FileTrees.delete(DIRECTORY);
         writeProgram(program);
         writeArchive();
         Files.writeString(ORIGIN, OWN_CLASS_PATH);
@@ -185,7 +186,7 @@ public final class NodeArchive {
             .until(() -> http.send(request, BodyHandlers.discarding()).statusCode() == 200);
         await().atMost(ThreeNodes.TIMEOUT).untilAsserted(() -> cluster.done("snapshot"));
       }
-      ClusterDirectory.deleteTree(data);
+      FileTrees.delete(data);
       archive.createIfRoom(Long.MAX_VALUE, message -> {});
       assertThat(DIRECTORY.resolve(ClassArchive.ARCHIVE)).exists();
     }

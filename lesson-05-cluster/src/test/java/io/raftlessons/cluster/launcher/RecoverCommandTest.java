@@ -9,6 +9,7 @@ import io.raftlessons.cluster.launcher.Commands.Result;
 import io.raftlessons.cluster.node.StoppedNodes;
 import io.raftlessons.cluster.partition.ChainRecovery;
 import io.raftlessons.runtime.Disk;
+import io.raftlessons.runtime.FileTrees;
 import io.raftlessons.runtime.RealDisk;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -182,7 +183,7 @@ class RecoverCommandTest {
       assertThat(StoppedNodes.voters(config(), LostMajority.IDENTITY, kept)).hasSize(1);
       assertThat(data.resolve("set-aside/1/node-3")).exists();
       assertThat(data.resolve("set-aside/1/node-" + (hasChosen ? 5 : 4) + "/partitions")).exists();
-      ClusterDirectory.deleteTree(data);
+      FileTrees.delete(data);
     }
   }
 

@@ -3,6 +3,7 @@ package io.raftlessons.cluster.launcher;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlessons.runtime.FileTrees;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -120,7 +121,7 @@ class ScriptBuildTest {
 
     write(SOURCE, "second");
     assertThat(cluster(0, "up")).startsWith("building (sources have changed)");
-    ClusterDirectory.deleteTree(root.resolve("lesson-05-cluster/target"));
+    FileTrees.delete(root.resolve("lesson-05-cluster/target"));
 
     assertThat(finish(running)).containsExactly("first");
     cluster(0, "up");

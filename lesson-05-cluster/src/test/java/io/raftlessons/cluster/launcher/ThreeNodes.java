@@ -7,6 +7,7 @@ import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.config.Settings.Listener;
 import io.raftlessons.cluster.launcher.Commands.Result;
+import io.raftlessons.runtime.FileTrees;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -118,7 +119,7 @@ public final class ThreeNodes implements AutoCloseable {
 
   /** Deletes the directory of a node that is not running, as if its machine were lost. */
   public void loseDirectory(int node) throws IOException {
-    ClusterDirectory.deleteTree(data.resolve(ClusterConfig.nodeName(node)));
+    FileTrees.delete(data.resolve(ClusterConfig.nodeName(node)));
   }
 
   /** Starts all nodes, and returns what the command printed. */

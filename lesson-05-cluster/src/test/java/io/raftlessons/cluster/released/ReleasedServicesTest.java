@@ -3,12 +3,11 @@ package io.raftlessons.cluster.released;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.google.common.io.MoreFiles;
-import com.google.common.io.RecursiveDeleteOption;
 import io.raftlessons.cluster.released.ReleasedData.Exchange;
 import io.raftlessons.cluster.services.machine.Placement;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.cluster.services.wire.ServiceCommand.KindCase;
+import io.raftlessons.runtime.FileTrees;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -77,9 +76,7 @@ class ReleasedServicesTest {
     if (data.equals(IN_THE_RAFT_GROUP)) {
       // Nodes 2 and 3 took one more snapshot when node 1 was killed. Without that of node 3, the
       // nodes start from snapshots before, after and between the two series of calls.
-      MoreFiles.deleteRecursively(
-          temporary.resolve("node-3/snapshots/3-64-1798225660909"),
-          RecursiveDeleteOption.ALLOW_INSECURE);
+      FileTrees.delete(temporary.resolve("node-3/snapshots/3-64-1798225660909"));
     }
   }
 

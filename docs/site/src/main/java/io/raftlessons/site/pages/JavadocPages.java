@@ -1,6 +1,7 @@
 package io.raftlessons.site.pages;
 
 import io.raftlessons.course.Lesson;
+import io.raftlessons.runtime.FileTrees;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -54,7 +55,7 @@ final class JavadocPages {
         }
       }
     } finally {
-      SiteFolder.delete(output);
+      FileTrees.delete(output);
     }
   }
 

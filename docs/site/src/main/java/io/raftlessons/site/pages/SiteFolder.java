@@ -2,15 +2,14 @@ package io.raftlessons.site.pages;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftlessons.runtime.FileTrees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
@@ -54,22 +53,11 @@ final class SiteFolder {
 
   /** Replaces a directory, so that no file of an earlier build is published. */
   void write(Path directory) throws IOException {
-    delete(directory);
+    FileTrees.delete(directory);
     for (Map.Entry<String, byte[]> file : files.entrySet()) {
       Path path = directory.resolve(file.getKey());
       Files.createDirectories(path.getParent());
       Files.write(path, file.getValue());
-    }
-  }
-
-  /** Deletes a directory with its content, if it exists. */
-  static void delete(Path directory) throws IOException {
-    if (Files.exists(directory)) {
-      try (Stream<Path> old = Files.walk(directory)) {
-        for (Path file : old.sorted(Comparator.reverseOrder()).toList()) {
-          Files.delete(file);
-        }
-      }
     }
   }
 

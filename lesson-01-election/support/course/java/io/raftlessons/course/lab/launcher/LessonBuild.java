@@ -222,8 +222,9 @@ record LessonBuild(Path lesson) {
     }
   }
 
+  // The launcher is compiled before the lessons, so it cannot call FileTrees.
   private static void delete(File file) {
-    File[] children = file.listFiles();
+    File[] children = Files.isSymbolicLink(file.toPath()) ? null : file.listFiles();
     if (children != null) {
       Stream.of(children).forEach(LessonBuild::delete);
     }

@@ -167,6 +167,16 @@ class LabScriptTest {
   }
 
   @Test
+  void deletionOfAnEarlierBuildDoesNotFollowASymbolicLink() throws Exception {
+    write("elsewhere/kept", "");
+    Path earlier = Files.createDirectories(root.resolve("lesson-01-election/target/lab/classes-0"));
+    Files.createSymbolicLink(earlier.resolve("link"), root.resolve("elsewhere"));
+    lab("1.3");
+    assertThat(earlier).doesNotExist();
+    assertThat(root.resolve("elsewhere/kept")).exists();
+  }
+
+  @Test
   void commandThatWaitsForAnotherBuildKeepsItsLauncher() throws Exception {
     lab("1.3");
     write("lesson-01-election/src/First.java", "");

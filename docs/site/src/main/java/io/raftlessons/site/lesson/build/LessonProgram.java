@@ -5,6 +5,7 @@ import io.raftlessons.course.exercise.StudentPart;
 import io.raftlessons.course.grading.GradedTest;
 import io.raftlessons.course.grading.GradedTests;
 import io.raftlessons.course.play.PlayCommand;
+import io.raftlessons.runtime.FileTrees;
 import io.raftlessons.script.ScriptSuite;
 import io.raftlessons.site.api.StudentApi;
 import io.raftlessons.site.bridge.Bridge;
@@ -18,9 +19,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** Compiles {@link BrowserLesson} to JavaScript, with the tests and the files of one lesson. */
 public final class LessonProgram {
@@ -54,13 +53,7 @@ public final class LessonProgram {
    */
   public static void write(int number) throws IOException {
     Path scratch = Path.of("target", "course-classes", name(number));
-    if (Files.exists(scratch)) { // a class of an earlier build would hide the present one
-      try (Stream<Path> files = Files.walk(scratch)) {
-        for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-          Files.delete(file);
-        }
-      }
-    }
+    FileTrees.delete(scratch); // a class of an earlier build would hide the present one
     new LessonProgram(Lesson.all().get(number - 1), scratch.resolve("classes"))
         .write(name(number), scratch.resolve("junit"));
   }
