@@ -1,16 +1,18 @@
 package io.raftlessons.course;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_16BE;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.sigpwned.chardet4j.ByteOrderMark;
+import com.sigpwned.chardet4j.com.ibm.icu.text.CharsetDetector;
+import com.sigpwned.chardet4j.com.ibm.icu.text.CharsetMatch;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A text file as an editor saved it: in UTF-8, UTF-16 or Windows-1252, with or without a byte order
@@ -21,6 +23,12 @@ import java.util.List;
  */
 public record TextFile(String text, Charset charset, boolean hasMark) {
   private static final String MARK = "\uFEFF";
+
+  /** Number of bytes that the detector gets. ICU recognizes UTF-16 by this many. */
+  private static final int SAMPLE_BYTES = 30;
+
+  /** The confidence with which ICU calls any bytes UTF-16. */
+  private static final int NO_EVIDENCE = 10;
 
   /** Reads a file that the caller may write again. */
   public static TextFile read(Path file) throws IOException {
@@ -39,27 +47,23 @@ public record TextFile(String text, Charset charset, boolean hasMark) {
 
   /** Decodes the bytes of a file. */
   public static TextFile decode(byte[] bytes) {
-    Charset charset = charset(bytes);
-    String text = new String(bytes, charset);
-    boolean hasMark = text.startsWith(MARK);
-    return new TextFile(hasMark ? text.substring(1) : text, charset, hasMark);
-  }
-
-  private static Charset charset(byte[] bytes) {
-    // Without a mark, UTF-16 shows itself by the zero byte in the first character, which is ASCII.
-    String start = new String(bytes, 0, Math.min(3, bytes.length), ISO_8859_1);
-    if (start.startsWith("\u00FE\u00FF") || start.indexOf(0) == 0) {
-      return UTF_16BE;
-    }
-    if (start.startsWith("\u00FF\u00FE") || start.indexOf(0) == 1) {
-      return UTF_16LE;
-    }
-    if (start.equals("\u00EF\u00BB\u00BF") || isIn(UTF_8, bytes)) {
-      return UTF_8;
-    }
-    Charset windows = Charset.forName("windows-1252");
+    int start = ByteOrderMark.detect(bytes).map(ByteOrderMark::length).orElse(0);
+    byte[] content = Arrays.copyOfRange(bytes, start, bytes.length);
+    byte[] sample = Arrays.copyOf(bytes, Math.min(SAMPLE_BYTES, bytes.length));
+    // ICU's other matches are statistical: they take English with one umlaut in UTF-8 for Latin-1.
+    Stream<String> unicode =
+        Stream.of(new CharsetDetector().setText(sample).detectAll())
+            .filter(match -> match.getConfidence() > NO_EVIDENCE)
+            .map(CharsetMatch::getName)
+            .filter(name -> name.startsWith("UTF"));
     // Latin-1 defines all bytes, so a file in another code page is written back unchanged.
-    return isIn(windows, bytes) ? windows : ISO_8859_1;
+    Charset charset =
+        Stream.concat(unicode, Stream.of("windows-1252"))
+            .map(Charset::forName)
+            .filter(each -> isIn(each, content))
+            .findFirst()
+            .orElse(ISO_8859_1);
+    return new TextFile(new String(content, charset), charset, start > 0);
   }
 
   private static boolean isIn(Charset charset, byte[] bytes) {
@@ -81,12 +85,19 @@ public record TextFile(String text, Charset charset, boolean hasMark) {
   }
 
   /**
-   * Writes another text in the encoding of this file. Writes UTF-8 if the encoding lacks a
-   * character of the text, so that no character is lost.
+   * Writes another text in the encoding of this file.
+   *
+   * @throws UsageException if the encoding lacks a character of the text. An 8-bit encoding is only
+   *     assumed, so a conversion to UTF-8 could change the characters of the file
    */
   public void write(Path file, String changed) throws IOException {
-    Charset target = charset.newEncoder().canEncode(changed) ? charset : UTF_8;
-    FileReplacement.write(file, ((hasMark ? MARK : "") + changed).getBytes(target));
+    String content = (hasMark ? MARK : "") + changed;
+    if (!charset.newEncoder().canEncode(content)) {
+      throw new UsageException(
+          "cannot write to %s, because it is not valid UTF-8. Save it as UTF-8, and repeat the command"
+              .formatted(file));
+    }
+    FileReplacement.write(file, content.getBytes(charset));
   }
 
   /** Creates or replaces a file in UTF-8, with the guarantees of {@link FileReplacement}. */

@@ -2,13 +2,11 @@ package io.raftlessons.cluster.config;
 
 import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
-import io.raftlessons.cluster.text.Utf8Text;
+import io.raftlessons.cluster.text.DecodedText;
 import io.raftlessons.runtime.Reasons;
 import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.StringReader;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -106,23 +104,15 @@ final class SettingsFile {
   }
 
   /**
-   * Decodes UTF-8, and UTF-16 with a byte-order mark. An 8-bit encoding cannot be recognized, so
-   * such a file is accepted only if everything but its comments is ASCII.
+   * Decodes a file. An 8-bit encoding cannot be recognized, so such a file is accepted only if
+   * everything but its comments is ASCII.
    */
   static String decode(byte[] bytes) throws CharConversionException {
-    String raw = new String(bytes, StandardCharsets.ISO_8859_1);
-    boolean utf32 = raw.startsWith("\u00ff\u00fe\0\0");
-    if (!utf32 && (raw.startsWith("\u00ff\u00fe") || raw.startsWith("\u00fe\u00ff"))) {
-      return new String(bytes, StandardCharsets.UTF_16);
+    DecodedText file = DecodedText.of(bytes);
+    if (!file.isUnicode() && !file.text().lines().allMatch(SettingsFile::isAsciiBeforeItsComment)) {
+      throw new CharConversionException(file.whyNotUtf8());
     }
-    try {
-      return Utf8Text.decode(bytes);
-    } catch (CharConversionException notUtf8) {
-      if (raw.contains("\0") || !raw.lines().allMatch(SettingsFile::isAsciiBeforeItsComment)) {
-        throw notUtf8;
-      }
-      return new String(bytes, Charset.forName("windows-1252"));
-    }
+    return file.text();
   }
 
   private static boolean isAsciiBeforeItsComment(String line) {

@@ -1,8 +1,8 @@
 package io.raftlessons.cluster.ingress;
 
-import io.raftlessons.cluster.text.Utf8Text;
-import io.raftlessons.runtime.Reasons;
-import java.io.CharConversionException;
+import com.google.common.base.Utf8;
+import com.google.common.primitives.Bytes;
+import io.raftlessons.cluster.text.DecodedText;
 import java.io.StringWriter;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
@@ -188,11 +188,16 @@ final class Json {
   }
 
   private static String decode(byte[] text) {
-    try {
-      return Utf8Text.decode(text);
-    } catch (CharConversionException e) {
-      throw HttpError.badRequest("the body " + Reasons.of(e));
+    // The detector is too slow for each request. JSON in UTF-8 has no zero byte.
+    if (Utf8.isWellFormed(text) && !Bytes.contains(text, (byte) 0)) {
+      String decoded = new String(text, StandardCharsets.UTF_8);
+      return decoded.startsWith("\uFEFF") ? decoded.substring(1) : decoded;
     }
+    DecodedText body = DecodedText.of(text);
+    if (!body.charset().equals(StandardCharsets.UTF_8)) {
+      throw HttpError.badRequest("the body " + body.whyNotUtf8());
+    }
+    return body.text();
   }
 
   private static void expect(JsonParser parser, JsonToken token, String what) {

@@ -1,8 +1,7 @@
 package io.raftlessons.cluster.launcher;
 
+import io.raftlessons.cluster.text.DecodedText;
 import java.io.IOException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,24 +20,7 @@ final class ExerciseFile extends SimpleJavaFileObject {
   }
 
   static ExerciseFile read(Path file) throws IOException {
-    byte[] bytes = Files.readAllBytes(file);
-    String text = new String(bytes, charset(bytes));
-    return new ExerciseFile(file, text.startsWith("\uFEFF") ? text.substring(1) : text);
-  }
-
-  /** Recognizes UTF-16 by its byte order mark, or by the zero byte in the first character. */
-  private static Charset charset(byte[] bytes) {
-    String start = new String(bytes, 0, Math.min(3, bytes.length), StandardCharsets.ISO_8859_1);
-    if (start.startsWith("\u00FE\u00FF") || start.indexOf(0) == 0) {
-      return StandardCharsets.UTF_16BE;
-    }
-    if (start.startsWith("\u00FF\u00FE") || start.indexOf(0) == 1) {
-      return StandardCharsets.UTF_16LE;
-    }
-    boolean isUtf8 =
-        start.equals("\u00EF\u00BB\u00BF")
-            || !new String(bytes, StandardCharsets.UTF_8).contains("\uFFFD");
-    return isUtf8 ? StandardCharsets.UTF_8 : Charset.forName("windows-1252");
+    return new ExerciseFile(file, DecodedText.of(Files.readAllBytes(file)).text());
   }
 
   List<String> lines() {

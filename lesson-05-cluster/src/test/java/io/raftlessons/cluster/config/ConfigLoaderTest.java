@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftlessons.cluster.config.Settings.Listener;
 import java.io.IOException;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -86,18 +87,20 @@ class ConfigLoaderTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "UTF-32, is UTF-32",
-    "UTF-16LE, is UTF-16",
-    "ISO-8859-1, 'is not UTF-8, but perhaps Latin-1'"
-  })
-  void fileThatIsNotUtf8IsRefusedWithItsEncoding(String encoding, String message)
-      throws IOException {
+  @ValueSource(strings = {"UTF-8", "UTF-16", "UTF-16LE", "UTF-32", "x-UTF-32LE-BOM"})
+  void valueOutsideAsciiIsReadInEachUnicodeEncoding(String encoding) throws IOException {
+    String text = "data = /home/S\u00f8ren/raft\n";
+    assertThat(SettingsFile.decode(text.getBytes(Charset.forName(encoding)))).isEqualTo(text);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"data = /f\u00fcr alle\n", "data = /caf\u00e9"})
+  void valueInNoUnicodeEncodingIsRefused(String bytes) throws IOException {
     Path file = file("");
-    Files.writeString(file, "data = /f\u00fcr alle\n", Charset.forName(encoding));
+    Files.writeString(file, bytes, StandardCharsets.ISO_8859_1);
     assertThatThrownBy(this::load)
         .isInstanceOf(ConfigException.class)
-        .hasMessageContaining("configuration file " + file + " " + message)
+        .hasMessageContaining("configuration file " + file + " is not UTF-8, but perhaps Latin-1")
         .hasMessageEndingWith("save it as UTF-8");
   }
 
