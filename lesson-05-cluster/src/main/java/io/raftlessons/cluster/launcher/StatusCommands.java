@@ -80,8 +80,10 @@ final class StatusCommands extends BaseCommand {
 
   /** Returns the leader's view of the archive, which is the latest; else the largest lag. */
   private static Optional<ArchiveStatus> archive(StatusReport report, Stream<Health> nodes) {
+    // Without a leader, a node that knows of no missing write may just lack that write itself.
+    long leastLag = report.leader().isPresent() ? 0 : 1;
     return nodes
-        .filter(node -> lag(node) >= 0)
+        .filter(node -> lag(node) >= leastLag)
         .max(
             Comparator.comparing((Health node) -> report.leader().equals(Optional.of(node.node())))
                 .thenComparingLong(StatusCommands::lag))

@@ -25,12 +25,16 @@ class IncompleteAnswersTest {
 
   private static final String STATUS =
       """
-      {"nodes": [{"node": "node-1", "admin": "127.0.0.1:PORT", "state": "STATE"},
+      {"nodes": [{"node": "node-1", "admin": "127.0.0.1:PORT", "state": "STATE", "role": "ROLE"},
                  {"node": "node-2", "state": "stopped"}]}""";
 
   private static final String VIEW =
       """
       {"node": "node-1", "partitions": [{"id": 0, "mode": "leader", "status": "active"}]}""";
+
+  private static final String HEALTH =
+      """
+      {"node": "node-1", "problems": [], "archive": {"place": "s3://raft", "lag_seconds": 0}}""";
 
   private static final String LIST =
       """
@@ -43,6 +47,7 @@ class IncompleteAnswersTest {
   private ControlServer launcher;
   private Commands commands;
   private volatile String stateOfNode1 = StatusReport.RUNNING;
+  private volatile String roleOfNode1 = "follower";
 
   @BeforeEach
   void serve() throws IOException {
@@ -58,12 +63,22 @@ class IncompleteAnswersTest {
 
   private ObjectNode status() {
     String port = Integer.toString(admin.getAddress().getPort());
-    return (ObjectNode) JSON.readTree(STATUS.replace("PORT", port).replace("STATE", stateOfNode1));
+    return (ObjectNode)
+        JSON.readTree(
+            STATUS
+                .replace("PORT", port)
+                .replace("STATE", stateOfNode1)
+                .replace("ROLE", roleOfNode1));
   }
 
   private void answer(HttpExchange exchange) throws IOException {
-    boolean isView = exchange.getRequestURI().getPath().equals("/cluster");
-    LocalHttp.answer(exchange, 200, isView ? VIEW : LIST);
+    String body =
+        switch (exchange.getRequestURI().getPath()) {
+          case "/cluster" -> VIEW;
+          case "/health" -> HEALTH;
+          default -> LIST;
+        };
+    LocalHttp.answer(exchange, 200, body);
   }
 
   @AfterEach
@@ -100,6 +115,15 @@ class IncompleteAnswersTest {
     Result result = commands.run(command.split(" "));
     assertThat(result.out()).contains("Orders");
     assertFails(result, "the partitions [1] did not answer");
+  }
+
+  @Test
+  void statusCallsTheBucketCompleteOnlyIfALeaderIsKnown() {
+    assertThat(commands.run("status").out())
+        .contains("leader unknown")
+        .doesNotContain("lacks no write");
+    roleOfNode1 = "leader";
+    assertThat(commands.run("status").out()).contains("s3://raft lacks no write");
   }
 
   @Test
