@@ -33,7 +33,11 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public final class Driver {
-  /** Writes to one store. Its methods block and run on the I/O loop. */
+  /**
+   * Writes to one store. Its methods block and run on the I/O loop.
+   *
+   * @hidden
+   */
   public interface Writer<W extends Write> {
     void write(W write) throws IOException;
 

@@ -22,12 +22,20 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public final class GroupCommit<W> {
-  /** Makes writes durable, in order. Blocks, on the loop of the disk. */
+  /**
+   * Makes writes durable, in order. Blocks, on the loop of the disk.
+   *
+   * @hidden
+   */
   public interface Writer<W> {
     void write(List<W> writes) throws IOException;
   }
 
-  /** Writes that one sync makes durable, and the messages that may leave only after it. */
+  /**
+   * Writes that one sync makes durable, and the messages that may leave only after it.
+   *
+   * @hidden
+   */
   public record Batch<W>(List<W> writes, List<Envelope> messages) {
     Batch() {
       this(new ArrayList<>(), new ArrayList<>());

@@ -15,6 +15,8 @@ public sealed interface LogEffect extends Effect {
   /**
    * Reports a higher commitIndex, for observers and for callers that wait for the leader to have
    * room. {@link Replica} lets {@code ClientCalls} retry the waiting proposals.
+   *
+   * @hidden
    */
   record Committed(long commitIndex) implements LogEffect {}
 
@@ -22,6 +24,8 @@ public sealed interface LogEffect extends Effect {
    * Hands the next committed entries to the state machine, in order and without a gap. {@code
    * Applier} applies them on the apply loop. Then {@code ProposalCalls} completes their futures,
    * and {@link Replication#applied} is called.
+   *
+   * @hidden
    */
   record Apply(List<Entry> entries) implements LogEffect {}
 
@@ -30,6 +34,7 @@ public sealed interface LogEffect extends Effect {
    * on the I/O loop, and {@link Replication#loaded} gets the result.
    *
    * @param peer the follower that needs the entries; "" for the state machine
+   * @hidden
    */
   record LoadLog(String peer, long from, long maxBytes) implements LogEffect {}
 }

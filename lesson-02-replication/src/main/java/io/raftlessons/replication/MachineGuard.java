@@ -29,7 +29,11 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public final class MachineGuard {
-  /** Code that calls the program's code. */
+  /**
+   * Code that calls the program's code.
+   *
+   * @hidden
+   */
   public interface Call {
     void run() throws IOException;
   }

@@ -27,6 +27,7 @@ public final class ReplicationNode extends AbstractReplicationNode {
    * student replaces one of them.
    *
    * @param voters ids of all servers of the group, including this one
+   * @hidden
    */
   public record Setup(
       RaftConfig config,

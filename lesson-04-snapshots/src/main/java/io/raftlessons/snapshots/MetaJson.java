@@ -37,7 +37,11 @@ public final class MetaJson {
 
   private static final Pattern ESCAPED = Pattern.compile("\\\\u([0-9a-f]{4})");
 
-  /** Reports that a text is not what was written. */
+  /**
+   * Reports that a text is not what was written.
+   *
+   * @hidden
+   */
   public static final class BrokenException extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -44,7 +44,11 @@ public enum CertificateProblem {
   private static final Pattern NO_CERTIFICATE =
       Pattern.compile("Empty client certificate chain|certificate_required|bad_certificate");
 
-  /** A refusal by a trust manager that has seen the chain. Its message contains the advice. */
+  /**
+   * A refusal by a trust manager that has seen the chain. Its message contains the advice.
+   *
+   * @hidden
+   */
   public static final class Refusal extends CertificateException {
     private static final long serialVersionUID = 1;
 

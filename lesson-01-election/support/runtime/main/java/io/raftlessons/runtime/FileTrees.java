@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Deletes directories with their content, and never follows a symbolic link. Guava has such
  * methods, but a program that embeds the library may exclude Guava.
+ *
+ * @hidden
  */
 @Internal
 public final class FileTrees {

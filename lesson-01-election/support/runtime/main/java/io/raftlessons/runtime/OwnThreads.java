@@ -70,7 +70,11 @@ public final class OwnThreads {
     return new Handle(Thread.currentThread());
   }
 
-  /** A thread that protocol code can inspect, but not control. */
+  /**
+   * A thread that protocol code can inspect, but not control.
+   *
+   * @hidden
+   */
   public static final class Handle {
     private final Thread thread;
 

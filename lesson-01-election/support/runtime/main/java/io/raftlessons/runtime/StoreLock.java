@@ -15,13 +15,21 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public final class StoreLock {
-  /** A call that returns a value. */
+  /**
+   * A call that returns a value.
+   *
+   * @hidden
+   */
   @FunctionalInterface
   public interface Query<T> {
     T run() throws IOException;
   }
 
-  /** A call that returns nothing. */
+  /**
+   * A call that returns nothing.
+   *
+   * @hidden
+   */
   @FunctionalInterface
   public interface Work {
     void run() throws IOException;

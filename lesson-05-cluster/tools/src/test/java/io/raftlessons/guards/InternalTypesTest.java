@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import javassist.CtClass;
 import javassist.NotFoundException;
 import org.junit.jupiter.api.Test;
@@ -65,9 +66,12 @@ class InternalTypesTest {
         .isEmpty();
   }
 
-  /** javadoc ignores our annotation, so a class in one of its packages needs its tag too. */
+  /**
+   * javadoc ignores our annotation, so an internal class in one of its packages needs the tag too.
+   * So do the public nested classes, which would otherwise keep their pages.
+   */
   @Test
-  void javadocHidesExactlyTheInternalClasses() throws IOException {
+  void javadocHidesExactlyTheInternalClasses() throws IOException, NotFoundException {
     Path root = Repository.root();
     String pom = Files.readString(root.resolve("pom.xml"));
     List<String> sources = UserDocs.allFiles(root);
@@ -80,11 +84,14 @@ class InternalTypesTest {
       String file = "/" + type.getName().replace('.', '/') + ".java";
       String source =
           sources.stream().filter(path -> path.endsWith(file)).findFirst().orElseThrow();
-      assertThat(Files.readString(root.resolve(source)).contains("\n * @hidden"))
-          .as(
-              "The comment of %s must have the tag @hidden exactly if the class is @Internal",
-              source)
-          .isEqualTo(PromisedTypes.isInternal(type));
+      long nested =
+          Stream.of(type.getDeclaredClasses())
+              .filter(member -> PromisedTypes.isVisible(member.getModifiers()))
+              .count();
+      assertThat(Files.readAllLines(root.resolve(source)))
+          .filteredOn(line -> line.contains("* @hidden"))
+          .as("In %s, only an internal class and its public nested classes have @hidden", source)
+          .hasSize(PromisedTypes.isInternal(type) ? 1 + (int) nested : 0);
     }
   }
 }
