@@ -90,7 +90,7 @@ public abstract class NetworkTransport implements Transport {
 
   private volatile boolean started;
 
-  private volatile VersionLimit versionLimit = VersionLimit.NONE;
+  private volatile VersionLimit versionLimit = VersionLimit.DEFAULT;
 
   /** The newest configuration, with its malformed addresses. */
   private volatile Configuration members = Configuration.getDefaultInstance();
@@ -464,21 +464,18 @@ public abstract class NetworkTransport implements Transport {
     return reasons;
   }
 
-  /**
-   * Refuses servers of earlier versions from now on: accepts no streams from them, and sends
-   * nothing to them. Call this when such a server would interpret the log in another way.
-   *
-   * @param why the reason, which the other server logs
-   */
+  /** Calls {@link #refuseVersionsBelow} with the content version of this server. */
   public void refuseEarlierVersions(String why) {
     refuseVersionsBelow(StreamHeader.CONTENT_VERSION, why);
   }
 
   /**
-   * Does the same as {@link #refuseEarlierVersions}, but accepts some earlier versions.
+   * Refuses servers of earlier versions from now on: accepts no streams from them, and sends
+   * nothing to them. Call this when such a server would interpret the log in another way.
    *
-   * @param content the lowest version of the log's content that is accepted: 3 for version 0.4 of
-   *     this library, and one more for each version up to 7 for version 0.8
+   * @param content the lowest version of the log's content that is accepted. A version below 9 is
+   *     refused in any case
+   * @param why the reason, which both servers log
    */
   public void refuseVersionsBelow(int content, String why) {
     VersionLimit limit = new VersionLimit(content, why);

@@ -43,9 +43,9 @@ final class PeerLanes {
     snapshots = links.apply(Lane.SNAPSHOTS);
     control = links.apply(Lane.CONTROL);
     // A handshake that began with the backlog could take longer than an election timeout.
-    messages.whenControlLaneOffered(() -> control.connectBeside(messages));
+    messages.whenPeerReports(() -> control.connectBeside(messages));
     control.relieve(messages);
-    control.whenControlLaneOffered(this::reportLoss);
+    control.whenPeerReports(this::reportLoss);
   }
 
   /** Logs when large messages stop arriving, and when they arrive again. */

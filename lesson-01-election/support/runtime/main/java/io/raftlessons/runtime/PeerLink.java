@@ -129,7 +129,7 @@ final class PeerLink {
   /** The link whose small messages this link carries; null unless this is a control lane. */
   private volatile @Nullable PeerLink relieved;
 
-  private volatile Runnable whenControlLaneOffered = () -> {};
+  private volatile Runnable whenPeerReports = () -> {};
 
   private Logger log = LoggerFactory.getLogger(PeerLink.class);
 
@@ -216,9 +216,9 @@ final class PeerLink {
     }
   }
 
-  /** Sets a task that runs whenever a peer that accepts the control lane reports on this link. */
-  void whenControlLaneOffered(Runnable task) {
-    whenControlLaneOffered = task;
+  /** Sets a task that runs whenever the peer reports on this link. */
+  void whenPeerReports(Runnable task) {
+    whenPeerReports = task;
   }
 
   /**
@@ -353,8 +353,8 @@ final class PeerLink {
   }
 
   /**
-   * Returns the number of the process that answers at the peer's address; 0 if none answers, or if
-   * it has an earlier version. May be called from any thread.
+   * Returns the number of the process that answers at the peer's address; 0 if none answers. May be
+   * called from any thread.
    */
   long process() {
     Connection open = connection;
@@ -590,9 +590,6 @@ final class PeerLink {
     /** See {@link PeerLink#stalledAtPeer}. */
     private volatile List<String> stalledAtPeer = List.of();
 
-    /** Whether the peer confirms marks and accepts the control lane. */
-    private boolean offersControlLane;
-
     /** When the peer last reported that it is alive, in nanoseconds of {@link System#nanoTime}. */
     private volatile long heardAt = System.nanoTime();
 
@@ -644,7 +641,7 @@ final class PeerLink {
 
     /** Returns the mark for a frame that is being sent, or 0. */
     long mark(int bytes) {
-      return offersControlLane ? backlog.sent(bytes, System.nanoTime()) : 0;
+      return backlog.sent(bytes, System.nanoTime());
     }
 
     long alwaysMark() {
@@ -657,18 +654,14 @@ final class PeerLink {
     }
 
     void probe() {
-      if (offersControlLane) {
-        probeMark = alwaysMark();
-        stream.send(Frame.newBuilder().setMark(probeMark).setPadding(PADDING).build());
-      } else {
-        stalled = false; // This peer confirms no mark.
-      }
+      probeMark = alwaysMark();
+      stream.send(Frame.newBuilder().setMark(probeMark).setPadding(PADDING).build());
     }
 
     /**
-     * Returns whether this stream, which has ended, may have stalled. A peer of version 0.14
-     * reports no bytes, but it closes a stream on which none arrive. An old mark alone proves
-     * nothing, because a thin link or a crash of the peer delays the confirmation as well.
+     * Returns whether this stream, which has ended, may have stalled. It may have ended before the
+     * reports could show that. An old mark alone proves nothing, because a thin link or a crash of
+     * the peer delays the confirmation as well.
      */
     boolean seemsStalled() {
       return stall.standsStill()
@@ -682,8 +675,8 @@ final class PeerLink {
     }
 
     /**
-     * Returns the number of the process that answers, if it reported within this time; else 0. Also
-     * 0 for a peer of an earlier version. May be called from any thread.
+     * Returns the number of the process that answers, if it reported within this time; else 0. May
+     * be called from any thread.
      */
     long process(long withinNanos) {
       return System.nanoTime() - heardAt <= withinNanos ? process : 0;
@@ -705,7 +698,6 @@ final class PeerLink {
       silentChecks = 0;
       answered = true;
       lastHost = host;
-      offersControlLane |= ack.getControlLane();
       backlog.confirmed(ack.getMark());
       if (ack.getReceivedBytes() > 0) {
         stall.reported(ack.getReceivedBytes());
@@ -724,8 +716,8 @@ final class PeerLink {
       if (isOpen() && relieved != null) {
         sendFrames(); // A small frame may have waited for this answer.
       }
-      if (isOpen() && offersControlLane) {
-        whenControlLaneOffered.run();
+      if (isOpen()) {
+        whenPeerReports.run();
       }
     }
 

@@ -73,7 +73,7 @@ final class PeerService {
   /** The open streams, by lane and sender. */
   private final Map<String, Stream> streams = new TreeMap<>();
 
-  private VersionLimit versionLimit = VersionLimit.NONE;
+  private VersionLimit versionLimit = VersionLimit.DEFAULT;
 
   /** The id of this server's disk; 0 until the server has named it. */
   private volatile long storage;
@@ -99,8 +99,7 @@ final class PeerService {
   /**
    * The process that answers at the address of a peer.
    *
-   * @param number its number, see {@link StreamHeader}; 0 if no process answers, or if it has an
-   *     earlier version
+   * @param number its number, see {@link StreamHeader}; 0 if no process answers
    * @param latest the number of the process that answered last, even if it only refused a stream; 0
    *     if none has
    * @param heardAt when the process {@code number} last reported that it is alive, in nanoseconds
@@ -290,12 +289,9 @@ final class PeerService {
 
   /** Returns whether the process that opens a stream can be the peer itself. */
   private static boolean mayBe(PeerProcess peer, StreamHeader hello) {
-    boolean earlierVersion = hello.process() == 0;
-    return earlierVersion
-        || (peer.number() == 0
-            ? peer.latest() == hello.process()
-                || peer.address().equals(Address.parse(hello.address()))
-            : peer.number() == hello.process());
+    return peer.number() == 0
+        ? peer.latest() == hello.process() || peer.address().equals(Address.parse(hello.address()))
+        : peer.number() == hello.process();
   }
 
   private void refuseCopy(Incoming call, StreamHeader hello, PeerProcess original) {

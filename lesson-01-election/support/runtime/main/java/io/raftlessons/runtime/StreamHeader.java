@@ -11,10 +11,9 @@ import java.util.Locale;
  * @param address the address at which {@code from} can be reached
  * @param lane the purpose of the stream
  * @param process a random number that the sender's transport drew when it was created; it
- *     distinguishes a server from a copy of it; 0 if the sender has an earlier version
- * @param content the sender's {@link #CONTENT_VERSION}; 0 if the sender has the first version
- * @param maxMessageBytes the size of the sender's largest envelope; 0 if the sender has an earlier
- *     version
+ *     distinguishes a server from a copy of it
+ * @param content the sender's {@link #CONTENT_VERSION}; 0 if the header names none
+ * @param maxMessageBytes the size of the sender's largest envelope
  */
 record StreamHeader(
     String version,
@@ -33,7 +32,7 @@ record StreamHeader(
   enum Lane {
     MESSAGES,
     SNAPSHOTS,
-    /** See {@link ControlLane}. Servers up to version 0.6 refuse this lane. */
+    /** See {@link ControlLane}. */
     CONTROL;
 
     /**
@@ -59,7 +58,7 @@ record StreamHeader(
 
   /**
    * The version of the log's content. It rises when servers of earlier versions would interpret
-   * entries in another way. Such servers send no such header, or a lower number.
+   * entries in another way. {@link VersionLimit} says which versions a server accepts.
    */
   static final int CONTENT_VERSION = 10;
 

@@ -28,6 +28,9 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 @Tag("release")
 class GrpcRefusalTest extends HandshakeContract {
+  private static final Metadata.Key<String> CONTENT =
+      Metadata.Key.of("raft-content", Metadata.ASCII_STRING_MARSHALLER);
+
   @Override
   NetworkTransport create(GrpcOptions options) {
     return new GrpcTransport(options);
@@ -42,25 +45,35 @@ class GrpcRefusalTest extends HandshakeContract {
   }
 
   @Test
-  void serverOfAnEarlierVersionIsRefusedWhenThatIsRequested() throws Exception {
-    NetworkTransport b = start("b");
-    Metadata earlier = GrpcHeaders.of(hello(StreamHeader.VERSION, "a", "b", "127.0.0.1:1"));
-    earlier.removeAll(Metadata.Key.of("raft-content", Metadata.ASCII_STRING_MARSHALLER));
-    CompletableFuture<Status> open = open(b, earlier);
-    await().atMost(SOON).until(() -> stat(b, "learned") == 1);
-    assertThat(open).isNotDone();
+  void streamThatNamesNoContentVersionIsRefused() throws Exception {
+    Metadata headers = GrpcHeaders.of(hello(StreamHeader.VERSION, "a", "b", "127.0.0.1:1"));
+    headers.removeAll(CONTENT);
+    assertThat(answer(start("b"), headers).getDescription()).contains("before version 0.17");
+  }
 
-    b.refuseEarlierVersions("upgrade it");
-    assertThat(open.get(20, TimeUnit.SECONDS).getDescription()).isEqualTo("upgrade it");
-    assertThat(answer(b, earlier).getDescription()).isEqualTo("upgrade it");
-    NetworkTransport current = start("c");
-    connect(current, "b", b);
+  @Test
+  void nothingIsSentToAPeerBeforeVersion017() throws Exception {
+    AtomicLong messages = new AtomicLong();
+    Server earlier = serverOfContentVersion(8, messages);
+    try {
+      NetworkTransport a = start("a");
+      a.addPeer("b", "127.0.0.1:" + earlier.getPort());
+      a.send(message("a", "b", 1));
+      await().atMost(SOON).until(() -> stat(a, "peer.b.dropped") == 1);
+      await()
+          .atMost(SOON)
+          .until(() -> warnings().stream().anyMatch(line -> line.contains("Stop all servers")));
+      assertThat(messages).hasValue(0);
+      assertThat(a.peersOfRefusedVersions()).containsExactly("b");
+    } finally {
+      earlier.shutdownNow();
+    }
   }
 
   @Test
   void nothingIsSentToAPeerOfAnEarlierVersionWhenThatIsRequested() throws Exception {
     AtomicLong messages = new AtomicLong();
-    Server earlier = earlierServer(messages);
+    Server earlier = serverOfContentVersion(9, messages);
     try {
       NetworkTransport a = start("a");
       a.addPeer("b", "127.0.0.1:" + earlier.getPort());
@@ -83,28 +96,14 @@ class GrpcRefusalTest extends HandshakeContract {
     }
   }
 
-  @Test
-  void peerOfAnEarlierVersionGetsNoControlLane() throws Exception {
-    AtomicLong messages = new AtomicLong();
-    Server earlier = earlierServer(messages);
-    try {
-      NetworkTransport a = start("a");
-      a.addPeer("b", "127.0.0.1:" + earlier.getPort());
-      await().atMost(SOON).until(() -> stat(a, "peer.b.connected") == 1);
-      // The lane of snapshots connects later than the control lane would.
-      a.send(chunk("a", "b", 1));
-      await().atMost(SOON).until(() -> messages.get() == 1);
-      assertThat(stat(a, "peer.b.control.connects")).isZero();
-    } finally {
-      earlier.shutdownNow();
-    }
-  }
-
-  /** Starts a server that accepts streams like the first release: without any headers. */
-  private static Server earlierServer(AtomicLong messages) throws IOException {
+  /** Starts a server that accepts every stream, and counts the messages. */
+  private static Server serverOfContentVersion(int content, AtomicLong messages)
+      throws IOException {
     ServerCallHandler<Frame, FrameAck> accept =
         (call, headers) -> {
-          call.sendHeaders(new Metadata());
+          Metadata answer = new Metadata();
+          answer.put(CONTENT, Integer.toHexString(content));
+          call.sendHeaders(answer);
           call.sendMessage(FrameAck.getDefaultInstance());
           call.request(10);
           return new ServerCall.Listener<>() {

@@ -332,6 +332,26 @@ abstract class HandshakeContract extends NetworkFixture {
   }
 
   @Test
+  void serverBeforeVersion017IsRefusedWhateverTheLimit() throws Exception {
+    NetworkTransport b = start("b");
+    StreamHeader of016 =
+        new StreamHeader(
+            StreamHeader.VERSION,
+            CLUSTER,
+            "a",
+            "b",
+            "127.0.0.1:1",
+            StreamHeader.Lane.MESSAGES,
+            1,
+            8,
+            0);
+    assertThat(answer(b, of016).reason()).contains("before version 0.17", "Stop all servers");
+
+    b.refuseVersionsBelow(3, "upgrade it");
+    assertThat(answer(b, of016).reason()).contains("before version 0.17");
+  }
+
+  @Test
   void peerBelowTheVersionLimitLosesItsStreamAndIsRefused() {
     NetworkTransport a = start("a");
     NetworkTransport b = start("b");
