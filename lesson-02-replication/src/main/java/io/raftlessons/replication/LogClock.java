@@ -160,7 +160,7 @@ final class LogClock {
   /**
    * Adopts the log time in a leader's message.
    *
-   * @param logTime 0 if the leader does not know log time, or runs a version that does not send it
+   * @param logTime 0 if the leader does not know log time
    * @param lag the leader's {@link #lag}
    */
   void heard(Step step, long logTime, long lag) {
@@ -181,14 +181,9 @@ final class LogClock {
     return known && !leaderKnows ? read(step) : wallClock.getAsLong();
   }
 
-  /**
-   * Notes the time in a follower's answer.
-   *
-   * @param clock 0 if the follower runs a version before 0.2, which sends none. This leader's own
-   *     clock is used instead, or a group with such followers could never take a command
-   */
+  /** Notes the time in a follower's answer. */
   void answered(Step step, String follower, long clock) {
-    long ahead = (clock > 0 ? clock : wallClock.getAsLong()) - step.now() / 1_000_000;
+    long ahead = clock - step.now() / 1_000_000;
     Long previous = wallClocks.put(follower, ahead);
     if (!known || (isUnusedGuess && isDecided(step))) {
       adoptQuorumClock(step);

@@ -203,15 +203,6 @@ class LogClockTest {
   }
 
   @Test
-  void followerOfAnEarlierVersionLeavesTheDecisionToItsLeader() {
-    ReplicationFixture f = restarted(3, START);
-    f.clockMillis = START + MONTH;
-    f.lead();
-    clockOf(f, "s2", 0);
-    assertThat(timeAfter(f, 0)).isEqualTo(START + MONTH);
-  }
-
-  @Test
   void singleServerBelievesItsOwnClockAfterARestart() {
     ReplicationFixture f = restarted(1, START);
     f.clockMillis = START + MONTH;

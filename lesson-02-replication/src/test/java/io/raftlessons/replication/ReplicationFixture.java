@@ -355,6 +355,7 @@ final class ReplicationFixture {
   }
 
   private Envelope reply(String from, AppendEntriesReply.Builder reply) {
+    reply.setTime(clockMillis);
     return CoreFixture.message(
         from, core.currentTerm(), Envelope.newBuilder().setAppendEntriesReply(reply));
   }
