@@ -42,7 +42,7 @@ final class ChunkWindow {
     this.patienceNanos = patienceNanos;
   }
 
-  /** Notes how many unanswered chunks the follower accepts. Versions up to 0.6 say 0. */
+  /** Notes how many unanswered chunks the follower accepts. */
   void offered(int chunks) {
     offered = Math.max(1, Math.min(chunks, MAX_CHUNKS));
   }

@@ -339,9 +339,7 @@ class ReceivingTest {
     StoreChunk lost = f.only(StoreChunk.class);
     f.step(s -> f.snapshots.storeFailed(s, lost));
     assertThat(f.answer().getNotStored()).isEqualTo(META.getId());
-    assertThat(f.answer().getId())
-        .as("snapshot id, because an earlier release would continue at once if it were set")
-        .isEmpty();
+    assertThat(f.answer().getId()).as("snapshot id").isEmpty();
     f.ask("s2", 4, META);
     assertThat(f.answer().getOffset()).isZero();
   }

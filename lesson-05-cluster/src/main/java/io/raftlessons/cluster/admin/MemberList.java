@@ -14,7 +14,7 @@ public record MemberList(String leader, long term, long configurationIndex, List
    * @param matchIndex the last entry that the leader knows to be in the member's log
    * @param lag how many entries of the leader's log the member does not have yet
    * @param recordLag how many records of the partitions the member lacks that another member has
-   *     applied; empty if the member does not answer, or if a node up to version 0.14 has answered
+   *     applied; empty if the member does not answer
    */
   public record Member(
       String name,

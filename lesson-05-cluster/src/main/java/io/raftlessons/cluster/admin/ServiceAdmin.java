@@ -8,22 +8,18 @@ import io.raftlessons.cluster.services.calls.ServiceCalls;
 import io.raftlessons.cluster.services.calls.ServiceCalls.Answers;
 import io.raftlessons.cluster.services.invoker.Discovery;
 import io.raftlessons.cluster.services.machine.Invocation;
-import io.raftlessons.cluster.services.machine.ServiceMachine;
 import io.raftlessons.cluster.services.wire.Deployment;
 import io.raftlessons.cluster.services.wire.PutDeployment;
 import io.raftlessons.cluster.services.wire.RemoveDeployment;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.cluster.services.wire.ServiceReply;
 import io.raftlessons.runtime.Reasons;
-import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,17 +53,10 @@ public final class ServiceAdmin implements AdminRoutes {
 
   private final ServiceCalls calls;
   private final Discovery discovery;
-  private final Supplier<Optional<String>> obstacle;
 
-  /**
-   * @param obstacle returns why the first service cannot be registered yet; empty if it can be
-   *     registered
-   */
-  public ServiceAdmin(
-      ServiceCalls calls, Discovery discovery, Supplier<Optional<String>> obstacle) {
+  public ServiceAdmin(ServiceCalls calls, Discovery discovery) {
     this.calls = calls;
     this.discovery = discovery;
-    this.obstacle = obstacle;
   }
 
   @Override
@@ -119,7 +108,6 @@ public final class ServiceAdmin implements AdminRoutes {
   private void register(Context ctx) {
     checkOrigin(ctx);
     Registration request = Registration.read(body(ctx));
-    checkVersions(request.address());
     PutDeployment put = request.command(discover(request.address()));
     ServiceReply reply =
         request.dryRun()
@@ -147,26 +135,6 @@ public final class ServiceAdmin implements AdminRoutes {
         .findFirst()
         .map(known -> found.toBuilder().setId(known.getId()).build())
         .orElse(found);
-  }
-
-  /**
-   * Refuses the first registration until all nodes support it. After that, the nodes refuse those
-   * that do not, so a registration works even if a node is down. The exception is the first host
-   * with an underscore, because nodes of version 0.4 cannot call it.
-   */
-  private void checkVersions(Deployment address) {
-    Collection<Deployment> known = await(calls.latestDirectory()).deployments().values();
-    boolean firstUnderscore =
-        Discovery.hasUnderscoreInHost(address)
-            && known.stream().noneMatch(Discovery::hasUnderscoreInHost);
-    if (firstUnderscore || await(calls.readDeployments(ServiceMachine::isEmpty))) {
-      obstacle
-          .get()
-          .ifPresent(
-              why -> {
-                throw new ServiceCallException(409, why);
-              });
-    }
   }
 
   /**

@@ -1,21 +1,12 @@
 package io.raftlessons.cluster.capacity;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftlessons.cluster.config.MemoryBudget;
-import io.raftlessons.cluster.idempotency.KeyRules;
 import io.raftlessons.cluster.log.RuleLevel;
-import io.raftlessons.cluster.log.Rules;
-import io.raftlessons.cluster.log.Rules.Rule;
 import io.raftlessons.cluster.log.wire.Room;
 import io.raftlessons.cluster.metadata.Metadata;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
-import io.raftlessons.cluster.services.wire.ServiceReply;
-import io.raftlessons.replication.keyvalue.wire.KeyValueCommand;
-import io.raftlessons.replication.keyvalue.wire.Reply;
-import io.raftlessons.replication.keyvalue.wire.Request;
 import io.raftlessons.runtime.EventLoop;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -114,7 +105,7 @@ public final class Capacity {
   private final KeyCapacity keys;
 
   /** The latest rules that all members know. */
-  private volatile RuleLevel level = RuleLevel.V0_4;
+  private volatile RuleLevel level = RuleLevel.INITIAL;
 
   private volatile Supplier<Collection<String>> members = List::of;
 
@@ -156,27 +147,13 @@ public final class Capacity {
     level = reached;
   }
 
-  /** Returns what the partitions do with the retention that a client wants. */
-  public KeyRules keyRules() {
-    return new KeyRules(Duration.ofMillis(keys.retention(members.get())), level);
-  }
-
-  /** Returns the rules of the next record. */
-  public Rules rules() {
-    return Rules.of(level);
-  }
-
-  /** Returns what the next record says about the room; empty while a member would ignore it. */
-  public Optional<Room> room() {
-    RuleLevel reached = level;
-    Rules rules = Rules.of(reached);
-    if (!rules.has(Rule.ADMITS_BY_ROOM)) {
-      return Optional.empty();
-    }
+  /** Returns the room of the next record, with its rule level and its quorum time. */
+  public Room room(long quorumTimeMillis) {
     double ratio = ratio();
     Limit now = limit();
     Room.Builder room =
         Room.newBuilder()
+            .setQuorumTime(quorumTimeMillis)
             .setRetention(keys.retention(now.members()))
             .setRefuseKeys(keyRatio() >= 1)
             .setRefuseKeysOfHandlers(keys.count() >= FULL_FOR_HANDLERS * keys.limit(now.bytes(), 0))
@@ -186,21 +163,19 @@ public final class Capacity {
                 ratioWithoutRunningCalls(ratio) >= FULL_FOR_OUTPUTS
                     || ratio >= OVERFULL_FOR_OUTPUTS)
             .setReplyBytes((long) (now.bytes() * REPLY_SHARE / state.partitions()));
-    if (rules.has(Rule.OUTPUTS_GIVE_WAY)) {
-      double withoutEnded = ratio - (double) state.ended().getAsLong() / now.bytes();
-      double lasting = ratioWithoutRunningCalls(withoutEnded);
-      double left = Math.min(FULLEST_BY_OUTPUTS - lasting, FULLEST_FOR_A_WHILE - withoutEnded);
-      room.setOutputBytes(outputBytes(left))
-          // Running calls do not count here, because they need this room in order to end.
-          .setPinnedBytes(outputBytes(FULLEST_FOR_A_WHILE - lasting));
-    }
+    double withoutEnded = ratio - (double) state.ended().getAsLong() / now.bytes();
+    double lasting = ratioWithoutRunningCalls(withoutEnded);
+    double left = Math.min(FULLEST_BY_OUTPUTS - lasting, FULLEST_FOR_A_WHILE - withoutEnded);
+    room.setOutputBytes(outputBytes(left))
+        // Running calls do not count here, because they need this room in order to end.
+        .setPinnedBytes(outputBytes(FULLEST_FOR_A_WHILE - lasting));
     long finished = state.finished().getAsLong();
     if (finished > 0) {
-      double lasting = lastingRatio();
-      room.setRefuseWorkflows(now.workflows().ratio(finished, lasting) >= 1)
-          .setRefuseWorkflowsOfHandlers(now.workflows().isFullForHandlers(finished, lasting));
+      double used = lastingRatio();
+      room.setRefuseWorkflows(now.workflows().ratio(finished, used) >= 1)
+          .setRefuseWorkflowsOfHandlers(now.workflows().isFullForHandlers(finished, used));
     }
-    return Optional.of(reached.writeTo(room).build());
+    return level.writeTo(room).build();
   }
 
   private long outputBytes(double share) {
@@ -209,8 +184,7 @@ public final class Capacity {
 
   /**
    * Adds the smallest heap to a command for registered services, and whether the cluster is full.
-   * Adds nothing if a member has not published its heap, because it may run an earlier version,
-   * which ignores both.
+   * Adds nothing if a member has not published its heap, because that heap may be the smallest.
    */
   public void describeTo(ServiceCommand.Builder command) {
     long smallest = smallestHeap();
@@ -359,53 +333,6 @@ public final class Capacity {
     return keys.limit(now.bytes(), countedBytes(now) - state.running().getAsLong());
   }
 
-  /**
-   * Returns the reply to a command that adds data while the cluster is full; empty for all other
-   * commands. The leader asks this before it appends a command, as long as records have no {@link
-   * #room}. It cannot know whether the command is a repetition.
-   */
-  public Optional<byte[]> refusal(byte[] command) {
-    if (rules().has(Rule.ADMITS_BY_ROOM)) {
-      return Optional.empty();
-    }
-    double ratio = ratio();
-    if (ratio < 1) {
-      return Optional.empty();
-    }
-    try {
-      KeyValueCommand parsed = KeyValueCommand.parseFrom(command);
-      if (parsed.hasRequest() && addsData(parsed.getRequest())) {
-        return Optional.of(
-            Reply.newBuilder()
-                .setStatus(Reply.Status.FULL)
-                .setText(describe())
-                .build()
-                .toByteArray());
-      }
-      if (ratio >= MemoryBudget.FULL_FOR_CALLS
-          && parsed.hasService()
-          && ServiceCommand.parseFrom(parsed.getService()).hasInvoke()) {
-        return Optional.of(
-            ServiceReply.newBuilder()
-                .setStatus(ServiceReply.Status.FULL)
-                .setText(describe())
-                .build()
-                .toByteArray());
-      }
-      return Optional.empty();
-    } catch (InvalidProtocolBufferException e) {
-      return Optional.empty(); // The state machine answers what is wrong.
-    }
-  }
-
-  /**
-   * Returns whether the state machine would store a value or an answer. The nodes' own values have
-   * keys that begin with a slash; without them, no node could take over a partition.
-   */
-  private static boolean addsData(Request request) {
-    return !request.hasDelete() && !request.getCompareAndSet().getKey().startsWith("/");
-  }
-
   public Optional<String> warning() {
     return ratio() < WARNING ? Optional.empty() : Optional.of(describe());
   }
@@ -414,8 +341,7 @@ public final class Capacity {
    * Returns a sentence for operators if the data approaches the size beside which full journals
    * would stop their own calls. Ended calls do not count, because they make room.
    *
-   * <p>Only a node that lacks the room warns. So the warning names the heap that must change, and
-   * nodes of version 0.9 cause no warning during a rolling upgrade.
+   * <p>Only a node that lacks the room warns. So the warning names the heap that must change.
    */
   public Optional<String> journalWarning() {
     Limit now = limit();

@@ -5,14 +5,13 @@ import io.raftlessons.cluster.metadata.Metadata;
 import io.raftlessons.runtime.EventLoop;
 import java.util.Collections;
 import java.util.EnumMap;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,7 +21,10 @@ import org.slf4j.LoggerFactory;
  * the Raft group stores the version that all members have reached. Thread-safe.
  */
 public final class ClusterVersion {
-  /** The key of the version in the Raft group. It has no value before version 0.5. */
+  /**
+   * The key of the version in the Raft group. It has no value in a new cluster, and in the data of
+   * version 0.4 or earlier.
+   */
   public static final String KEY = "/version";
 
   /** The pause between two checks. */
@@ -37,12 +39,15 @@ public final class ClusterVersion {
   private final EventLoop loop;
   private final long startedAt;
 
-  /** A future for each level from 0.5 on, which completes when all members have had the level. */
+  /**
+   * A future for each level above the initial one, which completes when all members have had the
+   * level.
+   */
   private final Map<RuleLevel, CompletableFuture<RuleLevel>> reached =
       new EnumMap<>(RuleLevel.class);
 
-  /** The latest level that all members have had. */
-  private volatile RuleLevel level = RuleLevel.V0_4;
+  /** The latest level that all members have had; at least {@link RuleLevel#INITIAL}. */
+  private volatile RuleLevel level = RuleLevel.INITIAL;
 
   /** The value of {@link #KEY} on this node; empty if it has none. */
   private volatile Optional<String> stored = Optional.empty();
@@ -54,23 +59,30 @@ public final class ClusterVersion {
     this.group = group;
     this.loop = loop;
     startedAt = loop.now();
-    EnumSet.range(RuleLevel.V0_5, RuleLevel.LATEST)
+    Stream.of(RuleLevel.values())
+        .filter(each -> !RuleLevel.INITIAL.isAtLeast(each))
         .forEach(each -> reached.put(each, new CompletableFuture<>()));
   }
 
   /** Notes the value of {@link #KEY} that the Raft group has on this node. */
   public void stored(String value) {
     stored = Optional.of(value);
-    RuleLevel named =
-        reached.keySet().stream()
-            .filter(each -> value.equals(json(each)))
-            .findFirst()
-            .orElse(RuleLevel.LATEST);
-    // The level skips the versions that the cluster has skipped. A single record with the rules of
-    // 0.8 would fire the delays of 0.7 before 0.9 can convert them.
+    RuleLevel named = levelOf(value);
     level = Collections.max(List.of(level, named));
-    EnumSet.range(RuleLevel.V0_5, named)
-        .forEach(each -> Objects.requireNonNull(reached.get(each)).complete(each));
+    reached.forEach(
+        (each, future) -> {
+          if (named.isAtLeast(each)) {
+            future.complete(each);
+          }
+        });
+  }
+
+  /** Returns the level that a value of {@link #KEY} names. An unknown one is of a later release. */
+  private static RuleLevel levelOf(String value) {
+    return Stream.of(RuleLevel.values())
+        .filter(each -> value.equals(json(each)))
+        .findFirst()
+        .orElse(RuleLevel.LATEST);
   }
 
   private static String json(RuleLevel level) {
@@ -82,7 +94,7 @@ public final class ClusterVersion {
     return level;
   }
 
-  /** Passes each level from 0.5 on to a task, in order, as soon as all members have had it. */
+  /** Passes each level above the initial one to a task, in order, once all members have had it. */
   public void whenReached(Consumer<RuleLevel> task) {
     for (CompletableFuture<RuleLevel> each : reached.values()) {
       each.thenAccept(task)
@@ -109,12 +121,17 @@ public final class ClusterVersion {
     }
     Optional<String> found = obstacle.get();
     lastingObstacle = found.filter(why -> loop.now() - startedAt > START_NANOS);
-    if (found.isPresent()) {
+    Optional<String> known = stored;
+    // A node of version 0.19 uses the stored level, or else level 0.4. So this node stores the
+    // initial level if a member holds the latest one back for longer than a start takes.
+    boolean lacksInitial =
+        known.filter(value -> levelOf(value).isAtLeast(RuleLevel.INITIAL)).isEmpty();
+    if (found.isPresent() && !(lastingObstacle.isPresent() && lacksInitial)) {
       raiseUnless(obstacle);
       return;
     }
     group
-        .compareAndSet(KEY, stored, json(RuleLevel.LATEST))
+        .compareAndSet(KEY, known, json(found.isPresent() ? RuleLevel.INITIAL : RuleLevel.LATEST))
         .whenComplete(
             (isStored, failure) -> {
               if (failure != null) {
@@ -128,10 +145,8 @@ public final class ClusterVersion {
   public Optional<String> warning() {
     RuleLevel now = level;
     String risk =
-        now == RuleLevel.V0_4
-            ? "a full table can forget idempotency keys early"
-            : "the cluster keeps the rules of version %s, under which a workflow can lose its state and its promises early"
-                .formatted(now.version());
+        "the cluster keeps the rules of version %s, under which a workflow can lose its state and its promises early"
+            .formatted(now.version());
     return lastingObstacle
         .filter(why -> now != RuleLevel.LATEST)
         .map(why -> why + ". Until then, " + risk);

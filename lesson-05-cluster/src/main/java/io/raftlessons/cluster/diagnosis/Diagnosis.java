@@ -83,7 +83,7 @@ public final class Diagnosis {
     diagnosis.checkRetention();
     diagnosis.checkClocks();
     answers.forEach(diagnosis::checkHealth);
-    // checkHealth has reported the disks with their figures, also those of older nodes.
+    // checkHealth has reported the disks with their figures.
     diagnosis.checkProblems(kind -> kind != ProblemKind.DISK_SPACE);
     return List.copyOf(diagnosis.problems);
   }
@@ -366,10 +366,7 @@ public final class Diagnosis {
   }
 
   private void checkVersions() {
-    Map<String, List<String>> versions =
-        nodesBy(
-            health ->
-                Stream.of(health.version().isEmpty() ? "an older version" : health.version()));
+    Map<String, List<String>> versions = nodesBy(health -> Stream.of(health.version()));
     if (versions.size() > 1) {
       add("the nodes run different versions: %s. Finish the upgrade", describe(versions));
     }

@@ -88,9 +88,6 @@ public final class ForwardingGroup implements Group {
   /** The request id of all questions. No call has this id. */
   private static final long QUESTION = 0;
 
-  /** The shortest time after which a request counts as lost at a leader of version 0.6. */
-  private static final long PRESUMED_LOST_NANOS = 2_000_000_000L;
-
   /** The size up to which a request or a result is small. */
   private static final int SMALL_BYTES = 16 << 10;
 
@@ -448,14 +445,11 @@ public final class ForwardingGroup implements Group {
 
   private void questionAnswered(String from, ForwardReply reply) {
     Set<Long> held = Set.copyOf(reply.getHeld().getRequestIdsList());
-    // A node of 0.6 does not say what it holds, so only the age of a request hints at its loss.
-    BiPredicate<Long, Call> isLost =
-        reply.hasHeld()
-            ? (request, call) -> request <= reply.getHeld().getUpTo() && !held.contains(request)
-            : (request, call) ->
-                loop.now() - call.sentAt >= Math.max(PRESUMED_LOST_NANOS, call.timeoutNanos / 5);
     giveUp(
-        isLost.and((request, call) -> call.leader.node().equals(from)),
+        (request, call) ->
+            call.leader.node().equals(from)
+                && request <= reply.getHeld().getUpTo()
+                && !held.contains(request),
         "has not received the call, or its answer was lost");
     reply.getHeld().getRequestIdsList().forEach(request -> heldBy(from, request));
   }

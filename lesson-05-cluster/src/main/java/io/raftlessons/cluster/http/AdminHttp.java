@@ -233,13 +233,6 @@ public final class AdminHttp {
     } catch (JacksonException e) {
       LoggerFactory.getLogger(AdminHttp.class).debug("{} answered {}", response.uri(), body, e);
     }
-    // A node answers this only if it does not know the path.
-    if (response.statusCode() == 404 && message.startsWith(response.request().method() + " ")) {
-      return new AnswerException(
-          "the node at %s runs an older version, which this command cannot manage. Restart the cluster with the new version, or use the command of the older one"
-              .formatted(response.uri().getRawAuthority()),
-          421);
-    }
     AnswerException error = new AnswerException(message, response.statusCode());
     error.metadata.putAll(metadata);
     return error;

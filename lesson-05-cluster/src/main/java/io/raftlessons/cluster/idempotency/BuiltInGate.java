@@ -72,7 +72,7 @@ public final class BuiltInGate implements KeyValueMachine.Gate {
   /**
    * Prepares the next record of the partition.
    *
-   * @param newRoom empty if the leader did not know yet that all nodes understand it
+   * @param newRoom empty in a record of rule level 0.4
    */
   public void advance(long logTimeMillis, Room newRoom) {
     room = newRoom;
@@ -120,7 +120,7 @@ public final class BuiltInGate implements KeyValueMachine.Gate {
     if (known != null) {
       return isRepeated(known, request, asked) ? repeat(known) : reused();
     }
-    if (request.getRetention() == KeyRules.KNOWN_KEY_ONLY) {
+    if (request.getRetention() == Expiry.KNOWN_KEY_ONLY) {
       return Reply.newBuilder().setStatus(Status.INVALID).setText(Refusals.KEY_UNKNOWN).build();
     }
     if (lacksRoom(request)) {

@@ -13,6 +13,9 @@ public record Expiry(long time, boolean isFixed) {
   /** The expiry of a key whose call has not ended. */
   public static final Expiry NEVER = at(Long.MAX_VALUE >> 1);
 
+  /** The retention of a call that gets the answer of a known key, and is refused otherwise. */
+  public static final long KNOWN_KEY_ONLY = -1;
+
   /**
    * Limits how much longer a key stays if all clocks are years ahead. All replicas must use the
    * same value.

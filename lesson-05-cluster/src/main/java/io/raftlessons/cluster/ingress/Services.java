@@ -130,10 +130,8 @@ final class Services {
 
   private final Router router;
   private final Ingress.Options options;
-  private final RetentionHeaders retentions;
 
-  Services(Router router, Ingress.Options options, RetentionHeaders retentions) {
-    this.retentions = retentions;
+  Services(Router router, Ingress.Options options) {
     this.router = router;
     this.options = options;
   }
@@ -171,7 +169,9 @@ final class Services {
                       RetentionHeaders.setExpiry(exchange, reply.getKeyExpires());
                       exchange.result(answer(handler, reply));
                     });
-    return idempotencyKey.isEmpty() ? call.apply(0) : retentions.withRetention(exchange, 0, call);
+    return idempotencyKey.isEmpty()
+        ? call.apply(0)
+        : RetentionHeaders.withRetention(exchange, call);
   }
 
   private CompletableFuture<Reply> route(

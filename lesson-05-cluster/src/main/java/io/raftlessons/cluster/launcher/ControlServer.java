@@ -29,9 +29,8 @@ import tools.jackson.databind.node.ObjectNode;
 /**
  * Receives commands from other processes of the same user. Each connection carries one request and
  * one answer, and each of them is a line of JSON. The answer to {@code {"token": …, "command":
- * "kill", "node": 2}} is {@code {"ok": true, …}} or {@code {"ok": false, "message": …}}. If the
- * request contains {@code "progress": true}, lines of the form {@code {"waiting": …}} may precede
- * the answer.
+ * "kill", "node": 2}} is {@code {"ok": true, …}} or {@code {"ok": false, "message": …}}. Lines of
+ * the form {@code {"waiting": …}} may precede the answer.
  *
  * <p>The server refuses requests without the token, requests longer than {@link
  * #MAX_REQUEST_BYTES}, and requests that arrive too slowly. The server accepts at most {@value
@@ -142,12 +141,7 @@ final class ControlServer implements AutoCloseable {
       throw new CommandException("the request does not contain the token of this launcher");
     }
     Consumer<String> waiting =
-        reason -> {
-          // The commands of version 0.6 take the first line for the answer.
-          if (request.path("progress").asBoolean(false)) {
-            send(client, JSON.createObjectNode().put("waiting", reason));
-          }
-        };
+        reason -> send(client, JSON.createObjectNode().put("waiting", reason));
     return handler
         .handle(request.path("command").asString(""), request.path("node").asInt(0), waiting)
         .put("ok", true);

@@ -17,24 +17,20 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/**
- * The members that lack records and do not report that themselves, as sentences for {@code doctor}.
- *
- * @param notes the lags that are expected until all nodes are upgraded
- */
-record LaggingMembers(List<String> problems, List<String> notes) {
+/** Finds the members that lack records and do not report that themselves. */
+final class LaggingMembers {
   /** How long a member may take to apply a record. A node that knows its lag allows 2 seconds. */
   static final Duration LIMIT = Duration.ofSeconds(3);
 
-  /** Matches the versions that send no records to a nonvoter. The oldest ones report "". */
-  private static final String UP_TO_0_14 = "|0\\.(\\d|1[0-4])\\..*";
+  private LaggingMembers() {}
 
   /**
-   * Compares the members. Takes the whole limit only if a member lags.
+   * Returns a sentence for {@code doctor} about each such member. Takes the whole limit only if a
+   * member lags.
    *
    * @param ask asks some nodes again, and leaves out those that do not answer
    */
-  static LaggingMembers find(
+  static List<String> find(
       Map<String, Answer> answers,
       Function<Set<String>, Map<String, ClusterView>> ask,
       Duration limit)
@@ -51,10 +47,7 @@ record LaggingMembers(List<String> problems, List<String> notes) {
     unaware.removeIf(name -> lags.total(name) == 0);
 
     Set<String> voters = ClusterViews.voters(views.values());
-    boolean hasOldNode =
-        answers.values().stream().anyMatch(answer -> answer.health().version().matches(UP_TO_0_14));
     List<String> problems = new ArrayList<>();
-    List<String> notes = new ArrayList<>();
     for (String name : unaware) {
       String lag =
           String.format(
@@ -67,13 +60,11 @@ record LaggingMembers(List<String> problems, List<String> notes) {
           ". Check its log, its disk, and its connections to the leaders of these partitions. ";
       if (voters.contains(name)) {
         problems.add(lag + check + "Do not stop another node until it has caught up");
-      } else if (hasOldNode) {
-        notes.add(lag + ". Leaders up to version 0.14 send no records to a nonvoter");
       } else {
         problems.add(lag + check + "A recovery from this nonvoter would lose these records");
       }
     }
-    return new LaggingMembers(problems, notes);
+    return problems;
   }
 
   private static Map<String, Map<Integer, Long>> applied(Map<String, ClusterView> views) {

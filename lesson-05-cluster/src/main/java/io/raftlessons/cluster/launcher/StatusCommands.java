@@ -131,12 +131,11 @@ final class StatusCommands extends BaseCommand {
             caughtUp
                 ? Diagnosis.ofMembers(survey.status().roster(), answers, failures)
                 : Diagnosis.of(survey.status().roster(), answers, failures));
-    LaggingMembers lagging =
+    problems.addAll(
         LaggingMembers.find(
             answers,
             names -> views(client, Maps.filterKeys(admins, names::contains)),
-            LaggingMembers.LIMIT);
-    problems.addAll(lagging.problems());
+            LaggingMembers.LIMIT));
     Optional<String> lag =
         archive(survey.status(), answers.values().stream().map(Diagnosis.Answer::health))
             .flatMap(ArchiveStatus::describeLag)
@@ -154,9 +153,8 @@ final class StatusCommands extends BaseCommand {
     if (!problems.isEmpty()) {
       lag.ifPresent(text -> out().println("note: " + text + "."));
     }
-    Stream.concat(
-            lagging.notes().stream(),
-            answers.values().stream().flatMap(answer -> answer.health().notes().stream()))
+    answers.values().stream()
+        .flatMap(answer -> answer.health().notes().stream())
         .distinct()
         .forEach(note -> out().println("note: " + TerminalText.line(note) + "."));
     return problems.isEmpty() ? 0 : CommandLine.ExitCode.SOFTWARE;

@@ -179,13 +179,6 @@ public abstract class AbstractSequencer implements Sequencer {
       case OPEN -> copy.onOpenAnswer(answer, step.now());
       case UNKNOWN, UNRECOGNIZED -> copy.rewind(base, answer, step.now());
     }
-    // A restarted node of version 0.6 reports no gap while its copy is empty.
-    if (!answer.hasUnsynced()
-        && copy.acknowledged == base
-        && copy.next > base
-        && answer.getSentAt() - copy.progressAt > config.electionTimeoutNanos()) {
-      copy.rewind(base, answer, step.now());
-    }
   }
 
   // Leadership begins or ends

@@ -20,6 +20,9 @@ public enum RuleLevel {
   V0_17(17, 9, 7),
   V0_20(20, 10, 8);
 
+  /** The level that every member knows, because the transport refuses the nodes that lack it. */
+  public static final RuleLevel INITIAL = V0_17;
+
   /** The level of this program. */
   public static final RuleLevel LATEST = V0_20;
 
@@ -61,14 +64,23 @@ public enum RuleLevel {
     return ALL[index];
   }
 
-  /** Writes this level into a room, in the form that the release of this level reads. */
+  /**
+   * Writes this level into a room, in the form that the release of this level reads. Only tests
+   * write a level below {@link #INITIAL}, to produce the records of old logs.
+   */
   public Room.Builder writeTo(Room.Builder room) {
-    return isAtLeast(V0_8)
-        ? room.setLevel(number)
-        : room.clearLevel().setVersion06(isAtLeast(V0_6)).setVersion07(isAtLeast(V0_7));
+    if (isAtLeast(V0_8)) {
+      return room.setLevel(number);
+    } else if (this == V0_4) {
+      return room.clear();
+    }
+    return room.clearLevel()
+        .clearQuorumTime()
+        .setVersion06(isAtLeast(V0_6))
+        .setVersion07(isAtLeast(V0_7));
   }
 
-  boolean isAtLeast(RuleLevel other) {
+  public boolean isAtLeast(RuleLevel other) {
     return number >= other.number;
   }
 

@@ -61,9 +61,6 @@ public final class Rules {
     /** The retention that a client wants is no part of the identity of its call. */
     IDENTITY_IGNORES_RETENTION(RuleLevel.V0_7),
 
-    /** A call can ask for the answer of a known key only, and is refused if the key is new. */
-    ASKS_FOR_KNOWN_KEY(RuleLevel.V0_7),
-
     /** A known key is answered although the limit for inputs has shrunk below the call's input. */
     KNOWN_KEY_IGNORES_INPUT_LIMIT(RuleLevel.V0_7),
 
@@ -91,9 +88,6 @@ public final class Rules {
     /** The machine resolves a deadlock of calls that wait for room in the journals. */
     DETECTS_DEADLOCKS(RuleLevel.V0_8),
 
-    /** A change of a service keeps the privacy and the retention that a handler has set itself. */
-    KEEPS_OPTIONS_OF_HANDLERS(RuleLevel.V0_9),
-
     /** A call that waits without steps follows the latest deployment that has its handler. */
     WAITING_CALLS_FOLLOW_DEPLOYMENTS(RuleLevel.V0_9),
 
@@ -105,9 +99,6 @@ public final class Rules {
 
     /** One allowance, in place of the rules for small signals and results, admits small entries. */
     ALLOWANCE(RuleLevel.V0_9),
-
-    /** A client's delay that was stored in log time keeps its length when quorum time begins. */
-    CONVERTS_DELAYS(RuleLevel.V0_9),
 
     /** A journal may have 50,000 entries and an object 4 MiB, in this record and all later ones. */
     RAISES_LIMITS(RuleLevel.V0_17),

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Asks the leader for a snapshot and its upload, as {@code cluster snapshot} does. The leader may
- * be this node, or a node of an earlier version.
+ * be this node.
  *
  * @param cluster the fingerprint of the cluster
  */

@@ -10,8 +10,7 @@ import java.util.TreeSet;
 
 /**
  * Keeps nodes of earlier versions out of a cluster whose log they would apply in another way. The
- * state of such a node would differ from that of the other nodes. Only the apply loop may call
- * {@link #refuseVersionsBefore}; the other methods are thread-safe.
+ * state of such a node would differ from that of the other nodes. Thread-safe.
  */
 final class MemberVersions {
   private static final String REFUSAL =
@@ -21,9 +20,6 @@ final class MemberVersions {
   private final String self;
   private final GrpcTransport transport;
 
-  /** The lowest content version that the transport accepts; 0 while it accepts all. */
-  private int lowestAccepted;
-
   private volatile boolean hasSeenEarlierVersion;
 
   MemberVersions(String self, GrpcTransport transport) {
@@ -31,21 +27,9 @@ final class MemberVersions {
     this.transport = transport;
   }
 
-  /** Disconnects the nodes that do not know a level. A refused version stays refused. */
+  /** Disconnects the nodes that do not know a level. The levels must come in ascending order. */
   void refuseVersionsBefore(RuleLevel level) {
-    if (level.contentVersion() > lowestAccepted) {
-      lowestAccepted = level.contentVersion();
-      transport.refuseVersionsBelow(lowestAccepted, REFUSAL);
-    }
-  }
-
-  /**
-   * Returns why the first service cannot be registered yet; empty if all members support services.
-   *
-   * @param members the names of all members
-   */
-  Optional<String> obstacle(Collection<String> members) {
-    return otherVersion(members).map(why -> why + " before you register this service");
+    transport.refuseVersionsBelow(level.contentVersion(), REFUSAL);
   }
 
   /** Names a member that has an earlier version or may have one, and says what to do. */

@@ -29,7 +29,7 @@ import java.util.function.Function;
  * @param log the log of the Raft server
  * @param machine the state machine of the Raft server
  * @param group the Raft group, which any node can call
- * @param version stays at the rules of version 0.4 until the owner of the node raises it
+ * @param version stays at the initial rule level until the owner of the node raises it
  * @param monitor reports calls of registered services that fail, once it is started
  * @param attempts the queue of the attempts that this node runs
  * @param client executes the calls of clients

@@ -213,7 +213,7 @@ public final class NodeBuilder {
       throws IOException {
     // The Raft group
     Group group =
-        new RaftMember(raft, machine.group(), capacity)
+        new RaftMember(raft, machine.group())
             .group(host.loop("group"), transport, cluster, random.nextLong() >>> 1);
     Router router = new Router(host.loop("router"), group);
     open.add("Router", router::close);

@@ -151,6 +151,8 @@ final class NodeProcess implements AutoCloseable {
       Optional<String> movedFrom = checkAddresses(builder.raft());
       watchRegistrations(builder.machine());
       progress.begin("opening its port for other nodes");
+      // From here on, the logs get records that a release before the initial level would misread.
+      data.raiseFormat(RuleLevel.INITIAL.directoryFormat());
       connect(builder.raft(), freePort);
 
       progress.begin("starting its partitions");
@@ -229,7 +231,6 @@ final class NodeProcess implements AutoCloseable {
     Runnable check =
         () -> {
           if (!machine.services().at(Place.GROUP).isEmpty()) {
-            network.versions.refuseVersionsBefore(RuleLevel.V0_4);
             serviceClient.startSoon();
             if (!isWarm.getAndSet(true)) {
               Daemons.start(WarmUp::run, "warm-up");
@@ -334,11 +335,7 @@ final class NodeProcess implements AutoCloseable {
             this::ingressNotReady);
     node.monitor().start();
     NodeMetrics metrics = open.add(new NodeMetrics(view));
-    ServiceAdmin admin =
-        new ServiceAdmin(
-            node.services(),
-            new Discovery(serviceClient),
-            () -> network.versions.obstacle(node.members()));
+    ServiceAdmin admin = new ServiceAdmin(node.services(), new Discovery(serviceClient));
     ClusterPage page =
         new ClusterPage(
             view,
@@ -362,7 +359,6 @@ final class NodeProcess implements AutoCloseable {
             new Ingress(
                 options.ingress(),
                 node.client(),
-                node.capacity()::keyRules,
                 node.capacity()::stateBytes,
                 node::knowsLeader,
                 host.loop("router"),

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tells other nodes that this node is about to create a cluster, so that they create no second one.
  * While the claim is announced, it answers each call at the node's port with an error that contains
- * its id. Nodes of earlier versions read that error as no answer.
+ * its id.
  *
  * <p>A node without data can also {@linkplain #listen listen} without a claim. In both cases, the
  * error names the node, so that other nodes can count the nodes without data. Not thread-safe.
@@ -99,7 +99,7 @@ public final class CreationClaim implements AutoCloseable {
     server = builder.build().start();
   }
 
-  /** Refuses every method alike. A caller would take UNIMPLEMENTED for an older version. */
+  /** Refuses every method alike. A caller would take UNIMPLEMENTED for a final refusal. */
   private final class Answers extends HandlerRegistry {
     @Override
     public ServerMethodDefinition<?, ?> lookupMethod(String name, @Nullable String authority) {

@@ -121,7 +121,7 @@ public final class OperatorClient {
   /**
    * Makes the node at an address hand over its partitions, and waits until that is over.
    *
-   * @throws StatusRuntimeException if the node does not answer in time, or runs an older version
+   * @throws StatusRuntimeException if the node does not answer in time
    */
   public void handOverPartitions(String address, Duration limit) {
     Question question = Question.newBuilder().setCluster(cluster).build();
@@ -354,10 +354,6 @@ public final class OperatorClient {
         }
       } catch (StatusRuntimeException e) {
         Status.Code code = e.getStatus().getCode();
-        if (isCheck && code == Status.Code.UNIMPLEMENTED) {
-          last = asked;
-          return Answer.getDefaultInstance(); // Versions up to 0.9 check nothing.
-        }
         if (code == Status.Code.PERMISSION_DENIED || code == Status.Code.UNIMPLEMENTED) {
           throw new OperatorException(true, asked + ": " + GrpcReasons.of(e.getStatus()));
         }

@@ -2,7 +2,6 @@ package io.raftlessons.cluster.operator;
 
 import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.raftlessons.cluster.operator.wire.Member;
 import io.raftlessons.cluster.operator.wire.OperatorGrpc;
@@ -75,9 +74,6 @@ public record RecordCheck(long cluster, NodeCalls calls) {
           Map<Integer, Long> applied = applied(member, timeout.dividedBy(members.size()));
           missing.entrySet().removeIf(e -> applied.getOrDefault(e.getKey(), 0L) >= e.getValue());
         } catch (StatusRuntimeException e) {
-          if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
-            return; // Versions up to 0.9 cannot tell, and removals must work during an upgrade.
-          }
           failures.add(member.getId() + " does not answer. ");
         }
         if (missing.isEmpty()) {

@@ -80,7 +80,7 @@ final class SnapshotDownload {
         Iterator<SnapshotPiece> rest = node.apply(request.setOffset(offset).build());
         SnapshotPiece head = rest.next();
         if (!head.getMeta().equals(meta) || head.getOffset() != offset) {
-          return false; // A node of version 0.6 ignores the offset.
+          return false; // Other bytes than the missing ones would damage the copy.
         }
         take(rest);
         return true;

@@ -10,7 +10,6 @@ import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.cluster.state.ClusterMachine;
 import io.raftlessons.runtime.EventLoop;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.IntStream;
 
@@ -57,15 +56,14 @@ public record IdlePartitionTicker(
   private void check(List<PeriodicAppend> records) {
     checkLater(records);
     OptionalLong time = partitions.logTime();
-    Optional<Room> room =
-        capacity.room().map(next -> RecordStamps.withQuorumTime(next, partitions.quorumTime()));
-    if (time.isEmpty() || room.isEmpty()) {
+    if (time.isEmpty()) {
       return;
     }
+    Room room = capacity.room(partitions.quorumTime());
     List<Partition> all = partitions.list();
     for (int number = 0; number < all.size(); number++) {
       if (all.get(number).led() != null
-          && (machine.isOutdated(number, time.getAsLong(), room.get()) || hasOldLimits(number))) {
+          && (machine.isOutdated(number, time.getAsLong(), room) || hasOldLimits(number))) {
         records.get(number).appendUnlessPending();
       }
     }

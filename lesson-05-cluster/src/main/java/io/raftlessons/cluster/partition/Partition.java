@@ -251,10 +251,6 @@ final class Partition implements Group, Member, PartitionLog.Listener {
   /** Appends a command when the log has room. The future outlasts the segment of its record. */
   @Override
   public CompletableFuture<byte[]> appendAsLeader(byte[] command) {
-    Optional<byte[]> refusal = context.capacity().refusal(command);
-    if (refusal.isPresent()) {
-      return CompletableFuture.completedFuture(refusal.get());
-    }
     CompletableFuture<byte[]> answer = new CompletableFuture<>();
     if (refuseBeforeStart(answer)) {
       return answer;

@@ -88,7 +88,7 @@ public record PartitionStatus(
    * This node's copy of a segment.
    *
    * @param firstLsn the first record that the copy has received. Only the copy of a nonvoter may
-   *     begin after its segment. Nodes up to version 0.14 report 0
+   *     begin after its segment
    */
   public record Copy(long firstLsn, long lastLsn, boolean sealed) {}
 

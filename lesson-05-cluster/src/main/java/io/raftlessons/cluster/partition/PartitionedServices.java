@@ -135,7 +135,6 @@ public final class PartitionedServices {
             groups,
             this::read,
             () -> all.timerTime().orElse(0),
-            partitions.get(0).stamps().capacity()::rules,
             this::isPreferred,
             maxAttempts,
             options.partBytes(),
@@ -195,10 +194,7 @@ public final class PartitionedServices {
     }
   }
 
-  /**
-   * Moves the invocations to the partitions. Only the leader appends the command, because it must
-   * not reach a node of an earlier version, and this node refuses those.
-   */
+  /** Moves the invocations to the partitions. Only the leader appends the command. */
   private void divide() {
     dividing = machines.mustBeDivided();
     if (dividing) {

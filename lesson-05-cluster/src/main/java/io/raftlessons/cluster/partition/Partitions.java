@@ -6,7 +6,6 @@ import io.raftlessons.cluster.group.Group;
 import io.raftlessons.cluster.log.LogConfig;
 import io.raftlessons.cluster.log.OpeningDelay;
 import io.raftlessons.cluster.log.PartitionLog;
-import io.raftlessons.cluster.log.Rules.Rule;
 import io.raftlessons.cluster.log.driver.LogNode;
 import io.raftlessons.cluster.partition.PartitionStatus.SegmentStatus;
 import io.raftlessons.cluster.raft.MemberNames;
@@ -324,11 +323,8 @@ public final class Partitions implements Partition.Siblings {
    * Returns the time by which timers fire, in milliseconds; empty until this node has learned it.
    */
   OptionalLong timerTime() {
-    OptionalLong logTime = logTime();
-    return logTime.isPresent()
-            && partitions.get(0).stamps().capacity().rules().has(Rule.QUORUM_TIME)
-        ? OptionalLong.of(quorumTime())
-        : logTime;
+    Optional<Instant> time = raft.quorumTime();
+    return time.isPresent() ? OptionalLong.of(time.get().toEpochMilli()) : OptionalLong.empty();
   }
 
   @Override

@@ -5,8 +5,6 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.raftlessons.cluster.capacity.Capacity;
 import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.log.RuleLevel;
-import io.raftlessons.cluster.log.Rules;
-import io.raftlessons.cluster.log.Rules.Rule;
 import io.raftlessons.cluster.log.wire.PartitionRecord;
 import io.raftlessons.cluster.log.wire.Room;
 import io.raftlessons.cluster.services.ServiceCommands;
@@ -21,12 +19,6 @@ import java.util.function.LongSupplier;
  */
 record RecordStamps(
     int partition, ClusterMachine machine, Capacity capacity, LongSupplier quorumTimeMillis) {
-  /** Adds quorum time to a room, unless a member would ignore it. */
-  static Room withQuorumTime(Room room, long millis) {
-    return Rules.of(RuleLevel.of(room)).has(Rule.QUORUM_TIME)
-        ? room.toBuilder().setQuorumTime(millis).build()
-        : room;
-  }
 
   private Room withConversion(Room room) {
     boolean converts = machine.services().at(Place.of(partition)).mustConvertDelays(room);
@@ -45,12 +37,11 @@ record RecordStamps(
       }
       stored = ServiceCommands.encode(described.build());
     }
+    Room room = capacity.room(quorumTimeMillis.getAsLong());
     PartitionRecord.Builder record = PartitionRecord.newBuilder();
-    capacity
-        .room()
-        .map(room -> withQuorumTime(room, quorumTimeMillis.getAsLong()))
-        .map(room -> service.isPresent() ? withConversion(room) : room)
-        .ifPresent(record::setRoom);
+    if (RuleLevel.of(room) != RuleLevel.V0_4) { // Simulations write that level, which has no room.
+      record.setRoom(service.isPresent() ? withConversion(room) : room);
+    }
     return record
         .setTime(logTimeMillis)
         .setCommand(UnsafeByteOperations.unsafeWrap(stored))

@@ -1,6 +1,5 @@
 package io.raftlessons.cluster.raft;
 
-import io.raftlessons.cluster.capacity.Capacity;
 import io.raftlessons.cluster.forward.ForwardingGroup;
 import io.raftlessons.cluster.forward.ForwardingGroup.Leader;
 import io.raftlessons.cluster.forward.ForwardingGroup.Member;
@@ -15,16 +14,14 @@ import io.raftlessons.replication.keyvalue.KeyValueMachine;
 import io.raftlessons.runtime.EventLoop;
 import io.raftlessons.runtime.Reasons;
 import io.raftlessons.snapshots.Raft;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * This node's Raft server as a member of its group. The epoch of its leaders is always 0.
  *
  * @param machine answers the queries; used on the apply loop
- * @param capacity says whether the leader may append commands that add data
  */
-public record RaftMember(Raft raft, KeyValueMachine machine, Capacity capacity) implements Member {
+public record RaftMember(Raft raft, KeyValueMachine machine) implements Member {
   /**
    * Returns the Raft group, whose leader executes the calls of all nodes.
    *
@@ -53,10 +50,7 @@ public record RaftMember(Raft raft, KeyValueMachine machine, Capacity capacity) 
 
   @Override
   public CompletableFuture<byte[]> appendAsLeader(byte[] command) {
-    Optional<byte[]> refusal = capacity.refusal(command);
-    return refusal.isPresent()
-        ? CompletableFuture.completedFuture(refusal.get())
-        : known(raft.apply(command).thenApply(Applied::result));
+    return known(raft.apply(command).thenApply(Applied::result));
   }
 
   @Override

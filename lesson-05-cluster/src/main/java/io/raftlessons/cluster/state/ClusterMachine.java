@@ -46,8 +46,8 @@ import java.util.stream.IntStream;
  *
  * <p>A snapshot begins with a byte 0 and the number of the format. Then come the {@link
  * BuiltInState}, a byte that is 1 if the states of registered services follow, and the snapshot of
- * the key-value machines. While nodes of version 0.4 may belong to the cluster, snapshots have a
- * format of that version: format 3, or that of {@link KeyValueMachine} if no service is registered.
+ * the key-value machines. Until the first record with a {@link Room}, a snapshot has a format of
+ * version 0.4: format 3, or that of {@link KeyValueMachine} if no service is registered.
  */
 public final class ClusterMachine implements StateMachine {
   /** No snapshot of a {@link KeyValueMachine} begins with this byte. */

@@ -11,7 +11,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
-import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,8 +25,7 @@ class OddAdminTextTest {
   private final HttpClient http = LocalHttp.http11Client();
 
   @AutoClose
-  private final ServiceAdminFixture admin =
-      new ServiceAdminFixture(new LocalPartitions(1), Optional::empty);
+  private final ServiceAdminFixture admin = new ServiceAdminFixture(new LocalPartitions(1));
 
   private void assertAnswered(String method, String path, String body) throws Exception {
     HttpResponse<String> answer =

@@ -6,8 +6,6 @@ import io.raftlessons.cluster.services.invoker.JettyServiceClient;
 import io.raftlessons.cluster.services.machine.LocalPartitions;
 import io.raftlessons.runtime.EventLoop;
 import java.io.IOException;
-import java.util.Optional;
-import java.util.function.Supplier;
 
 /** Runs an admin server with the routes for services, on partitions in this process. */
 final class ServiceAdminFixture implements AutoCloseable {
@@ -15,9 +13,9 @@ final class ServiceAdminFixture implements AutoCloseable {
   private final NodeMetrics metrics = new NodeMetrics(new FakeNode());
   private final AdminServer admin;
 
-  ServiceAdminFixture(LocalPartitions partitions, Supplier<Optional<String>> obstacle) {
+  ServiceAdminFixture(LocalPartitions partitions) {
     ServiceAdmin services =
-        new ServiceAdmin(partitions.calls(new DirectLoop()), new Discovery(client), obstacle);
+        new ServiceAdmin(partitions.calls(new DirectLoop()), new Discovery(client));
     admin = AdminServer.start("127.0.0.1", 0, HttpSecurity.NONE, new FakeNode(), metrics, services);
   }
 

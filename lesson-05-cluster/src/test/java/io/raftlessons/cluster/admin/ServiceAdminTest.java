@@ -18,7 +18,6 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
@@ -34,10 +33,8 @@ class ServiceAdminTest {
 
   private final HttpClient http = LocalHttp.http11Client();
   private final LocalPartitions partitions = new LocalPartitions(3);
-  private Optional<String> obstacle = Optional.empty();
 
-  @AutoClose
-  private final ServiceAdminFixture admin = new ServiceAdminFixture(partitions, () -> obstacle);
+  @AutoClose private final ServiceAdminFixture admin = new ServiceAdminFixture(partitions);
 
   private HttpResponse<String> send(String method, String path, String body, String... headers)
       throws Exception {
@@ -213,19 +210,6 @@ class ServiceAdminTest {
   }
 
   @Test
-  void firstRegistrationIsRefusedWhileANodeDoesNotSupportServices() throws Exception {
-    String[] json = {"content-type", "application/json; charset=utf-8"};
-    String body = "{\"uri\":\"ftp://localhost\"}";
-    assertThat(send("POST", "/deployments", body, json).statusCode()).isEqualTo(400);
-
-    obstacle = Optional.of("node-3 runs an old version");
-    HttpResponse<String> refused = send("POST", "/deployments", body, json);
-    assertThat(refused.statusCode()).isEqualTo(409);
-    assertThat(refused.body()).contains("node-3 runs an old version");
-    assertThat(partitions.commands()).isZero();
-  }
-
-  @Test
   void unknownFieldsOfARegistrationAreIgnoredWithAWarning() throws Exception {
     try (CannedService service = new CannedService()) {
       String body =
@@ -240,18 +224,6 @@ class ServiceAdminTest {
           .contains("the field forse is unknown and was ignored");
       assertThat(send("GET", "/services/Tally", "").statusCode()).isEqualTo(200);
     }
-  }
-
-  @Test
-  void hostWithAnUnderscoreIsRefusedWhileANodeCannotCallIt() throws Exception {
-    callVisits();
-    obstacle = Optional.of("node-3 runs an old version");
-    String[] json = {"content-type", "application/json"};
-    // The scheme is invalid, so the second request ends before any connection is made.
-    assertThat(send("POST", "/deployments", "{\"uri\":\"ftp://a_b\"}", json).statusCode())
-        .isEqualTo(409);
-    assertThat(send("POST", "/deployments", "{\"uri\":\"ftp://a/b_c\"}", json).statusCode())
-        .isEqualTo(400);
   }
 
   private HttpResponse<String> query(String sql) throws Exception {
@@ -389,25 +361,21 @@ class ServiceAdminTest {
         Service.newBuilder().setName("Visits").setType(Service.Type.VIRTUAL_OBJECT);
     visits.addHandlersBuilder().setName("add");
     partitions.register(Deployment.newBuilder().setId("dp_2").addServices(visits).build());
-    assertThat(send("DELETE", "/deployments/dp_1", "").body()).contains(id + " needs deployment");
 
     RuleLevel.LATEST.writeTo(partitions.room).setRetention(60_000);
     assertThat(send("DELETE", "/deployments/dp_1", "").statusCode()).isEqualTo(202);
     assertThat(send("GET", "/invocations/" + id, "").body()).contains("paused", "dp_2");
   }
 
-  @ParameterizedTest
-  @CsvSource({"V0_8, true", "V0_9, false"})
-  void openingAServiceLeavesAPrivateHandlerPrivateFrom09On(RuleLevel level, boolean isPublic)
-      throws Exception {
-    level.writeTo(partitions.room).setRetention(60_000);
+  @Test
+  void openingAServiceLeavesAPrivateHandlerPrivate() throws Exception {
     Service.Builder till = Service.newBuilder().setName("Till");
     till.addHandlersBuilder().setName("refund").setIngressPrivate(true).setOwnIngressPrivate(true);
     partitions.register(Deployment.newBuilder().setId("dp_1").addServices(till).build());
 
     String[] json = {"content-type", "application/json"};
     assertThat(send("PATCH", "/services/Till", "{\"public\":true}", json).body())
-        .contains("\"name\":\"refund\",\"public\":" + isPublic);
+        .contains("\"name\":\"refund\",\"public\":false");
   }
 
   private String callVisits() {

@@ -20,6 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.NullSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CapacityTest {
   private static final long MIB = 1 << 20;
@@ -88,7 +90,7 @@ class CapacityTest {
 
   private static Room roomOf(Capacity capacity) {
     capacity.use(RuleLevel.LATEST);
-    return capacity.room().orElseThrow();
+    return capacity.room(1);
   }
 
   @Test
@@ -201,7 +203,7 @@ class CapacityTest {
     Capacity small = node(2, 256 * MIB);
     large.heapsChanged(group.value());
     small.heapsChanged(group.value());
-    assertThat(heapIn(large)).as("node-3 has an earlier version").isZero();
+    assertThat(heapIn(large)).as("node-3 has not published its heap").isZero();
     assertThat(small.ratio()).isGreaterThan(1);
     assertThat(large.ratio()).isEqualTo(small.ratio());
     assertThat(large.describe())
@@ -245,23 +247,43 @@ class CapacityTest {
             "the data of this node does not fit into its heap of 64 MiB: set 'heap' to 240m or more");
   }
 
-  @Test
-  void upgradeOverSeveralVersionsNeverShowsALevelInBetween() {
-    ClusterVersion version = new ClusterVersion(new Group(), new VirtualLoop());
-    version.stored("\"0.7\"");
-    List<String> seen = new ArrayList<>();
-    version.whenReached(any -> seen.add(version.level().version()));
+  /** A node of version 0.19 takes its level from the stored version. */
+  @ParameterizedTest
+  @NullSource
+  @ValueSource(strings = {"\"0.5\"", "\"0.9\""})
+  void initialLevelIsUsedAndStoredAlthoughAMemberIsDown(String before) {
+    VirtualLoop clock = new VirtualLoop();
+    Group raft = new Group();
+    ClusterVersion version = new ClusterVersion(raft, clock);
+    if (before != null) {
+      raft.values.put(ClusterVersion.KEY, before);
+      version.stored(before);
+    }
+    assertThat(version.level()).isEqualTo(RuleLevel.V0_17);
 
-    version.stored("\"0.9\"");
+    version.raiseUnless(() -> Optional.of("node-3 does not answer"));
+    clock.advance(31_000_000_000L);
 
-    assertThat(seen).containsOnly("0.7", "0.9").endsWith("0.9", "0.9");
+    assertThat(raft.values).containsEntry(ClusterVersion.KEY, "\"0.17\"");
   }
 
   @Test
-  void clusterOfVersion05KeepsItsRulesAndNamesTheOldMemberUntilAllAreUpgraded() {
+  void nodeThatHasNotAppliedTheVersionYetDoesNotLowerIt() {
     VirtualLoop clock = new VirtualLoop();
     Group raft = new Group();
-    raft.values.put(ClusterVersion.KEY, "\"0.5\"");
+    raft.values.put(ClusterVersion.KEY, "\"0.20\"");
+
+    new ClusterVersion(raft, clock).raiseUnless(() -> Optional.of("node-3 does not answer"));
+    clock.advance(31_000_000_000L);
+
+    assertThat(raft.values).containsEntry(ClusterVersion.KEY, "\"0.20\"");
+  }
+
+  @Test
+  void clusterOfVersion019KeepsItsRulesAndNamesTheOldMemberUntilAllAreUpgraded() {
+    VirtualLoop clock = new VirtualLoop();
+    Group raft = new Group();
+    raft.values.put(ClusterVersion.KEY, "\"0.17\"");
     ClusterVersion version = new ClusterVersion(raft, clock);
     List<String> reached = new ArrayList<>();
     version.whenReached(level -> reached.add(level.version()));
@@ -270,16 +292,12 @@ class CapacityTest {
 
     clock.advance(50_000_000_000L);
     version.stored(raft.values.get(ClusterVersion.KEY));
-    assertThat(reached).containsExactly("0.5");
-    assertThat(version.warning().orElseThrow()).contains("node-3 is old", "rules of version 0.5");
-
-    raft.values.put(ClusterVersion.KEY, "\"0.6\"");
-    version.stored(raft.values.get(ClusterVersion.KEY));
-    assertThat(reached).containsExactly("0.5", "0.6");
+    assertThat(reached).isEmpty();
+    assertThat(version.warning().orElseThrow()).contains("node-3 is old", "rules of version 0.17");
 
     clock.advance(11_000_000_000L);
     version.stored(raft.values.get(ClusterVersion.KEY));
-    assertThat(reached).containsExactly("0.5", "0.6", "0.7", "0.8", "0.9", "0.17", "0.20");
+    assertThat(reached).containsExactly("0.20");
     assertThat(version.warning()).isEmpty();
   }
 

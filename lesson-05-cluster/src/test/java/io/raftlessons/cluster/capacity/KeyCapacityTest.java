@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlessons.cluster.config.MemoryBudget;
 import io.raftlessons.cluster.log.RuleLevel;
 import io.raftlessons.cluster.log.wire.Room;
-import io.raftlessons.replication.keyvalue.KeyValueCommands;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -31,7 +30,7 @@ class KeyCapacityTest {
 
   private Room room() {
     capacity.use(RuleLevel.LATEST);
-    return capacity.room().orElseThrow();
+    return capacity.room(1);
   }
 
   @Test
@@ -81,11 +80,8 @@ class KeyCapacityTest {
   void endedCallsLeaveTheWholeRoomForKeysAndCauseNoWarningWithAnyHeap(long heap) {
     Capacity.State state = new Capacity.State(() -> ended, () -> 0, () -> ended, () -> 0, 3);
     Capacity sized = new Capacity("node-1", new MemoryBudget(heap * MIB), state, keys);
-    sized.use(RuleLevel.V0_5);
-    assertThat(sized.room().orElseThrow().getVersion06()).isFalse();
-    sized.use(RuleLevel.V0_6);
     for (count = 0; sized.keyRatio() < 1; count += 20 * heap) {
-      ended = sized.room().orElseThrow().getOutputBytes();
+      ended = sized.room(1).getOutputBytes();
       assertThat(sized.ratio()).as("with %s keys", count).isBetween(0.7, 0.76);
     }
     long withOutputs = count;
@@ -110,12 +106,10 @@ class KeyCapacityTest {
   }
 
   @Test
-  void leaderRefusesByTheTypeOfARequestOnlyWhileAMemberWouldIgnoreTheRoom() {
+  void firstRecordOfANodeHasTheRulesOfVersion017AndRefusesDataIfTheClusterIsFull() {
     data = 200 * MIB;
-    byte[] put = KeyValueCommands.inSession(KeyValueCommands.put("S/k", "1"), 1, 1, 1);
-    assertThat(capacity.room()).isEmpty();
-    assertThat(capacity.refusal(put)).isPresent();
-    assertThat(room().getRefuseData()).isTrue();
-    assertThat(capacity.refusal(put)).isEmpty();
+    Room first = capacity.room(1);
+    assertThat(RuleLevel.of(first)).isEqualTo(RuleLevel.V0_17);
+    assertThat(first.getRefuseData()).isTrue();
   }
 }

@@ -237,22 +237,6 @@ class ForwardingGroupTest {
   }
 
   @Test
-  void leaderOfVersion06AppendsNoQuestionAndGetsALostRequestAgain() {
-    up.change =
-        message ->
-            message.toBuilder()
-                .setForward(message.getForward().toBuilder().clearAsksUpTo())
-                .build();
-    up.toLose = 1;
-    CompletableFuture<Reply> add = add();
-    loop.advance(2 * SECOND);
-    assertThat(log.appended).isZero();
-    loop.advance(SECOND);
-    assertThat(add).isCompleted();
-    assertThat(log.appended).isOne();
-  }
-
-  @Test
   void waitingCallsGoToTheNewLeaderAndNotToTheOldOne() {
     up.toLose = Integer.MAX_VALUE;
     List<CompletableFuture<Reply>> puts = Stream.generate(this::put).limit(6).toList();

@@ -221,13 +221,6 @@ class AdminHttpTest {
   }
 
   @Test
-  void nodeThatDoesNotKnowThePathIsOfAnOlderVersion() {
-    answer(404, "{\"message\": \"GET /members: Not Found\"}");
-    assertThat(error()).hasMessageContaining("runs an older version");
-    assertThat(error().misdirected()).isTrue();
-  }
-
-  @Test
   void otherErrorsHaveTheMessageOfTheNode() {
     answer(404, "{\"message\": \"there is no such thing\"}");
     assertThat(error()).hasMessage("there is no such thing");

@@ -135,7 +135,7 @@ class BuiltInGateTest {
     long expiry = time + 7 * DAY + 1;
     call(payment(7 * DAY + 1), "k");
     time = expiry - 1;
-    for (long retention : List.of(0L, 1_234L, 30 * DAY, KeyRules.KNOWN_KEY_ONLY)) {
+    for (long retention : List.of(0L, 1_234L, 30 * DAY, Expiry.KNOWN_KEY_ONLY)) {
       Reply reply = call(payment(retention), "k");
       assertThat(reply.getNumber()).as(reply.getText()).isOne();
       assertThat(reply.getKeyExpires()).isEqualTo(expiry);
@@ -157,7 +157,7 @@ class BuiltInGateTest {
     room.setVersion07(true);
     assertThat(call(payment(7 * DAY), "of05").getNumber()).isOne();
     assertThat(call(payment(0), "of05").getNumber()).isOne();
-    assertThat(call(payment(KeyRules.KNOWN_KEY_ONLY), "of06").getNumber()).isEqualTo(2);
+    assertThat(call(payment(Expiry.KNOWN_KEY_ONLY), "of06").getNumber()).isEqualTo(2);
     assertThat(call(payment(12_345), "odd").getNumber()).isEqualTo(3);
     assertThat(call(payment(DAY), "plain").getNumber()).isEqualTo(4);
     assertThat(call(add("S/a", 2), "of05").getStatus()).isEqualTo(Status.KEY_REUSED);
@@ -166,8 +166,7 @@ class BuiltInGateTest {
   @Test
   void requestForAKnownKeyOnlyLeavesANewKeyUnused() {
     room.setVersion06(true).setVersion07(true);
-    assertThat(call(payment(KeyRules.KNOWN_KEY_ONLY), "k").getText())
-        .isEqualTo(Refusals.KEY_UNKNOWN);
+    assertThat(call(payment(Expiry.KNOWN_KEY_ONLY), "k").getText()).isEqualTo(Refusals.KEY_UNKNOWN);
     assertThat(machine.idempotencyKeys()).isZero();
     assertThat(pay("a", "k")).isOne();
   }

@@ -10,8 +10,6 @@ import io.raftlessons.cluster.http.HttpConnector;
 import io.raftlessons.cluster.http.HttpSecurity;
 import io.raftlessons.cluster.http.LocalHttp;
 import io.raftlessons.cluster.http.SlowClientMonitor;
-import io.raftlessons.cluster.idempotency.KeyRules;
-import io.raftlessons.cluster.log.RuleLevel;
 import io.raftlessons.cluster.log.wire.Room;
 import io.raftlessons.cluster.router.Router;
 import io.raftlessons.cluster.services.wire.Deployment;
@@ -39,7 +37,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** An ingress on a free port, with a group behind it and an HTTP client. */
 final class IngressFixture implements AutoCloseable {
-  static final Duration KEY_RETENTION = Duration.ofMinutes(90);
+  private static final Duration KEY_RETENTION = Duration.ofMinutes(90);
   static final Room ROOM =
       Room.newBuilder()
           .setRetention(KEY_RETENTION.toMillis())
@@ -54,7 +52,6 @@ final class IngressFixture implements AutoCloseable {
   final LocalGroup group = new LocalGroup();
   final SimpleMeterRegistry registry = new SimpleMeterRegistry();
   final Ingress ingress;
-  volatile KeyRules rules = new KeyRules(KEY_RETENTION, RuleLevel.LATEST);
   volatile boolean knowsLeader = true;
   private final @Nullable LocalServices services;
   private boolean closed;
@@ -104,7 +101,6 @@ final class IngressFixture implements AutoCloseable {
                 security,
                 List.of("http://shop.example")),
             router(64),
-            () -> rules,
             () -> 0,
             () -> knowsLeader,
             loop,
@@ -143,7 +139,6 @@ final class IngressFixture implements AutoCloseable {
                 security,
                 List.of()),
             router(maxConcurrent),
-            () -> rules,
             () -> 0,
             () -> knowsLeader,
             loop,

@@ -3,8 +3,6 @@ package io.raftlessons.cluster.ingress;
 import static io.raftlessons.cluster.ingress.IngressFixture.assertError;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlessons.cluster.idempotency.KeyRules;
-import io.raftlessons.cluster.log.RuleLevel;
 import io.raftlessons.cluster.services.wire.Deployment;
 import io.raftlessons.cluster.services.wire.Handler;
 import io.raftlessons.cluster.services.wire.Service;
@@ -12,7 +10,6 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the headers for the retention of keys in a cluster that keeps keys for 90 minutes. */
@@ -77,23 +74,6 @@ class RetentionHeadersTest {
       assertThat(post("/Counter/a/add", retention).body()).as(retention).isEqualTo("1");
       assertThat(post("/Bank/pay", retention).body()).as(retention).isEqualTo("paid");
     }
-  }
-
-  @Test
-  void invalidRetentionNeverReachesTheLogWhileAMemberRunsVersion06() {
-    post("/Counter/a/add", "7d");
-    ingress.rules = new KeyRules(IngressFixture.KEY_RETENTION, RuleLevel.V0_6);
-    assertError(post("/Counter/a/add", "367d"), 400, "ingress");
-  }
-
-  @Test
-  @Tag("slow")
-  @Tag("release")
-  void answerNamesTheShorterRetentionWhileAMemberRunsVersion05() {
-    ingress.rules = new KeyRules(IngressFixture.KEY_RETENTION, RuleLevel.V0_5);
-    HttpResponse<String> answer = post("/Counter/a/add", "7d");
-    assertThat(answer.body()).isEqualTo("1");
-    assertThat(answer.headers().firstValue("x-idempotency-retention")).hasValue("1h30m");
   }
 
   @Test

@@ -118,14 +118,6 @@ class ControlServerTest {
   }
 
   @Test
-  void callerOfAnEarlierVersionGetsOnlyTheAnswer() throws IOException {
-    told.complete("");
-    JsonNode answer =
-        send("{\"token\":\"%s\",\"command\":\"slow\"}".formatted(server.file().token()));
-    assertThat(answer.path("ok").asBoolean()).isTrue();
-  }
-
-  @Test
   void refusedCommandThrowsTheServersMessage() {
     assertThatThrownBy(() -> client().call("refuse", 0))
         .isInstanceOf(ControlException.class)

@@ -191,11 +191,11 @@ class DiagnosisTest {
 
   @Test
   void differentVersionsAreReportedWithTheirNodes() {
-    answer("node-2", "follower", HEALTH.replace("\"version\": \"1.0\", ", ""), 0);
+    answer("node-2", "follower", HEALTH.replace("1.0", "0.19.0"), 0);
     assertThat(problems())
         .singleElement()
         .asString()
-        .contains("1.0 on node-1, node-3", "an older version on node-2");
+        .contains("1.0 on node-1, node-3", "0.19.0 on node-2");
   }
 
   @Test

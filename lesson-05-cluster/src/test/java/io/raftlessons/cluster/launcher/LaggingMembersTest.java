@@ -7,6 +7,7 @@ import io.raftlessons.cluster.admin.Health;
 import io.raftlessons.cluster.diagnosis.Diagnosis;
 import io.raftlessons.cluster.http.AdminJson;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
@@ -38,7 +39,7 @@ class LaggingMembersTest {
     answers.put(node, new Diagnosis.Answer(view(applied), parsed, 0, 0));
   }
 
-  private LaggingMembers findAtOnce() throws InterruptedException {
+  private List<String> findAtOnce() throws InterruptedException {
     return LaggingMembers.find(answers, names -> Map.of(), Duration.ZERO);
   }
 
@@ -46,7 +47,7 @@ class LaggingMembersTest {
   void membersThatLackRecordsAreProblems() throws InterruptedException {
     answer("n2", 1_199, HEALTHY);
     answer("n3", 0, HEALTHY);
-    assertThat(findAtOnce().problems())
+    assertThat(findAtOnce())
         .satisfiesExactly(
             voter -> assertThat(voter).contains("n2 lacks 1 records", "Do not stop another node"),
             other -> assertThat(other).contains("n3 lacks 1200 records", "A recovery from this"));
@@ -55,32 +56,15 @@ class LaggingMembersTest {
   @Test
   void memberThatIsBehindOnlyForAMomentIsNoProblem() throws InterruptedException {
     answer("n2", 900, HEALTHY);
-    LaggingMembers found =
+    List<String> found =
         LaggingMembers.find(answers, names -> Map.of("n2", view(1_250)), Duration.ofMinutes(1));
-    assertThat(found.problems()).isEmpty();
+    assertThat(found).isEmpty();
   }
 
   @Test
   void nodeThatReportsItsLagOrIsNoMemberIsNotReported() throws InterruptedException {
     answer("n2", 0, "{\"version\": \"0.15.0\", \"catching_up\": {\"records_behind\": 1200}}");
     answer("n4", 5_000, HEALTHY);
-    assertThat(findAtOnce().problems()).isEmpty();
-  }
-
-  @Test
-  void lagOfANonvoterDoesNotHoldUpAnUpgrade() throws InterruptedException {
-    answer("n3", 0, "{\"version\": \"0.14.0\"}");
-    LaggingMembers found = findAtOnce();
-    assertThat(found.problems()).isEmpty();
-    assertThat(found.notes()).singleElement().asString().contains("n3 lacks 1200 records");
-  }
-
-  @Test
-  void lagOfANonvoterIsExplainedBeforeTheFirstNodeIsUpgraded() throws InterruptedException {
-    answer("n1", 1_200, "{\"version\": \"0.14.0\"}");
-    answer("n3", 0, "{\"version\": \"0.14.0\"}");
-    LaggingMembers found = findAtOnce();
-    assertThat(found.problems()).isEmpty();
-    assertThat(found.notes()).singleElement().asString().contains("up to version 0.14");
+    assertThat(findAtOnce()).isEmpty();
   }
 }

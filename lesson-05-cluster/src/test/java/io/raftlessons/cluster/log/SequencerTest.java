@@ -209,16 +209,6 @@ class SequencerTest {
   }
 
   @Test
-  void emptyCopyOfAnEarlierVersionGetsItsRecordsAgainWithoutReportingAGap() {
-    append("x");
-    sentTo("b");
-    step.now = 301;
-    answer("a", 2);
-    answer("b", 1);
-    assertThat(sentTo("b")).extracting(Store::getRecordsList).containsExactly(records("x"));
-  }
-
-  @Test
   void severalReportsOfOneGapRepeatTheRecordsOnce() {
     append("x");
     sentTo("b");

@@ -347,26 +347,13 @@ class PartitionedServicesTest {
   }
 
   @Test
-  void recordsNeverGetTheRulesOfAVersionThatTheUpgradeSkips() {
-    Node node = nodes.get("n1");
-    node.version().stored("\"0.7\"");
-    List<RuleLevel> levels = new ArrayList<>();
-    node.version()
-        .whenReached(any -> levels.add(RuleLevel.of(node.capacity().room().orElseThrow())));
-
-    node.version().stored("\"0.9\"");
-
-    assertThat(levels).containsOnly(RuleLevel.V0_7, RuleLevel.V0_9);
-  }
-
-  @Test
   void leaderAsksForTheConversionOfDelaysUntilARecordHasQuorumTime() throws IOException {
     Node node = nodes.get("n1");
     node.capacity().use(RuleLevel.V0_7);
     call("n1", 0, "last");
     assertThat(nextRecordConvertsDelays(node)).isFalse();
 
-    node.capacity().use(RuleLevel.V0_9);
+    node.capacity().use(RuleLevel.INITIAL);
     assertThat(nextRecordConvertsDelays(node)).isTrue();
 
     world.runUntil(world.now() + 2 * SECOND);

@@ -6,7 +6,6 @@ import io.raftlessons.cluster.config.Reads;
 import io.raftlessons.cluster.group.CallException;
 import io.raftlessons.cluster.group.CallException.Outcome;
 import io.raftlessons.cluster.group.Group;
-import io.raftlessons.cluster.node.SimulatedPartitions;
 import io.raftlessons.core.ManualHost;
 import io.raftlessons.core.RaftConfig;
 import io.raftlessons.core.Role;
@@ -65,9 +64,7 @@ class RaftMemberTest {
             stable,
             new InmemSnapshotStore(() -> 1, 2),
             transport.on(host));
-    group =
-        new RaftMember(node, machine, SimulatedPartitions.capacity("", Long.MAX_VALUE, () -> 0))
-            .group(host.loop("group"), transport, 0, 100);
+    group = new RaftMember(node, machine).group(host.loop("group"), transport, 0, 100);
   }
 
   private void from(String sender, long term, Envelope.Builder message) {

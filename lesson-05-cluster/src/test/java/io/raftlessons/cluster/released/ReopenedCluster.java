@@ -209,7 +209,6 @@ final class ReopenedCluster implements AutoCloseable {
                 HttpSecurity.NONE,
                 List.of()),
             node.client(),
-            node.capacity()::keyRules,
             node.capacity()::stateBytes,
             node::knowsLeader,
             host.loop("router"),

@@ -2,6 +2,7 @@ package io.raftlessons.cluster.sim;
 
 import io.raftlessons.cluster.config.Reads;
 import io.raftlessons.cluster.log.LogConfig;
+import io.raftlessons.cluster.log.RuleLevel;
 import io.raftlessons.cluster.log.TestedLog;
 import io.raftlessons.cluster.node.Node;
 import io.raftlessons.cluster.node.NodeBuilder;
@@ -136,7 +137,10 @@ final class ClusterScenario implements Scenario {
     private final JumpingClocks clocks;
     private final boolean hasWrongClocks;
 
-    /** The virtual time from which the nodes may leave the rules of version 0.4. */
+    /** Whether the nodes write records of rule level 0.4 until the version is stored. */
+    private final boolean beginsWithOldRules;
+
+    /** The virtual time from which the nodes may use the latest rules. */
     private final long upgradeAt;
 
     ClusterRun(long seed) {
@@ -155,6 +159,7 @@ final class ClusterScenario implements Scenario {
       clocks = new JumpingClocks(world, seed, CLOCK_ERRORS);
       // The clock of a last survivor is a majority of the clocks, so it must be right.
       hasWrongClocks = !hasNonvoters && random.chance(0.5);
+      beginsWithOldRules = Math.floorMod(seed, 2) == 1;
       upgradeAt = random.chance(0.5) ? 0 : random.between(0, 6_000) * MILLI;
       nonvoters =
           hasNonvoters
@@ -271,9 +276,14 @@ final class ClusterScenario implements Scenario {
         logs.restarted(
             host.id(), node.log(), raft.latestSnapshot().map(SnapshotMeta::getIndex).orElse(0L));
       }
+      if (beginsWithOldRules) {
+        node.capacity().use(RuleLevel.V0_4);
+      }
       node.version()
           .raiseUnless(
-              () -> Optional.of("a node has version 0.4").filter(why -> world.now() < upgradeAt));
+              () ->
+                  Optional.of("a node has an earlier version")
+                      .filter(why -> world.now() < upgradeAt));
       nodes.put(host.id(), node);
     }
 

@@ -74,7 +74,7 @@ record CallSubmission(
 
   /**
    * Reads the outcome that the replies have left open: the partition has discarded the parts, or it
-   * uses a rule level below 0.8, at which a half-stored call also gets the status OK.
+   * has a half-stored call of a rule level below 0.8, which also gets the status OK.
    */
   private CompletableFuture<ServiceReply> confirm(ServiceReply first) {
     return confirm(first, loop.now() + TimeUnit.MILLISECONDS.toNanos(call.getTimeout()));

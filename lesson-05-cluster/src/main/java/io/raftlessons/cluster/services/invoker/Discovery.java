@@ -58,11 +58,6 @@ public final class Discovery {
         .build();
   }
 
-  /** Returns whether the host of a deployment has an underscore, as containers' names often do. */
-  public static boolean hasUnderscoreInHost(Deployment deployment) {
-    return ServiceUri.host(deployment.getUri().strip()).contains("_");
-  }
-
   private static String describe(String uri, int status) {
     return String.format(
         Locale.ROOT,

@@ -1,7 +1,7 @@
 package io.raftlessons.cluster.services.machine;
 
 import com.google.protobuf.ByteString;
-import io.raftlessons.cluster.idempotency.KeyRules;
+import io.raftlessons.cluster.idempotency.Expiry;
 import io.raftlessons.cluster.idempotency.Refusals;
 import io.raftlessons.cluster.log.Rules.Rule;
 import io.raftlessons.cluster.services.ServiceDirectory;
@@ -204,7 +204,7 @@ final class CallAdmission {
     if (isTooLong) {
       return tooLong(inputBytes);
     }
-    if (call.getRetention() == KeyRules.KNOWN_KEY_ONLY) {
+    if (call.getRetention() == Expiry.KNOWN_KEY_ONLY) {
       return Replies.invalid(Refusals.KEY_UNKNOWN);
     }
     Frame input = input(call);

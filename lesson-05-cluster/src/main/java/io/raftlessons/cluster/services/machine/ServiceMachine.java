@@ -66,8 +66,9 @@ public final class ServiceMachine {
   private ControlCommands controls;
 
   /**
-   * Whether the last command had no quorum time; false if there was none since a restore. Snapshots
-   * lack this field, so only a leader reads it, and it never decides the effect of a command.
+   * Whether the last command had no quorum time. After a restore, whether the snapshot may hold
+   * delays of a rule level below 0.8. Snapshots lack this field, so only a leader reads it, and it
+   * never decides the effect of a command.
    */
   private volatile boolean delaysUseLogTime;
 
@@ -229,8 +230,7 @@ public final class ServiceMachine {
       return true;
     }
     // The invoker waits on the monotonic clock, so it does not notice a jump of quorum time.
-    if (Rules.of(room).has(Rule.QUORUM_TIME)
-        && invocations.waits().timers.hasDue(logTimeMillis, room.getQuorumTime())) {
+    if (invocations.waits().timers.hasDue(logTimeMillis, room.getQuorumTime())) {
       return true;
     }
     return keys().isInUse()
@@ -244,7 +244,7 @@ public final class ServiceMachine {
    * LogTimeDelays}. May be called on any thread.
    */
   public boolean mustConvertDelays(Room room) {
-    return delaysUseLogTime && room.getQuorumTime() > 0 && Rules.of(room).has(Rule.CONVERTS_DELAYS);
+    return delaysUseLogTime && room.getQuorumTime() > 0;
   }
 
   /** Returns whether this is the machine of the Raft group, and it has only the deployments. */
@@ -635,7 +635,9 @@ public final class ServiceMachine {
 
   void restore(MachineState state) {
     install(state);
-    delaysUseLogTime = false;
+    // A snapshot does not say which clock its delays use. Only the limits of rule level 0.17 prove
+    // that a record with quorum time has been applied.
+    delaysUseLogTime = limitsVersion < Limits.RAISED && state.running().size() > 0;
     events.clear();
     events.add(new ServiceEvent.Restored());
     reportedDue = -1;

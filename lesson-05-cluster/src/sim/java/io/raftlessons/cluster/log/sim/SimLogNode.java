@@ -14,7 +14,6 @@ import io.raftlessons.cluster.log.sim.AimedFaults.Moment;
 import io.raftlessons.cluster.metadata.GroupMetadata;
 import io.raftlessons.cluster.metadata.Metadata;
 import io.raftlessons.cluster.node.RaftParts;
-import io.raftlessons.cluster.node.SimulatedPartitions;
 import io.raftlessons.cluster.raft.RaftMember;
 import io.raftlessons.cluster.raft.SharedTransport;
 import io.raftlessons.cluster.router.Router;
@@ -162,8 +161,7 @@ final class SimLogNode {
             snapshots,
             transport.on(host));
     Group group =
-        new RaftMember(
-                node, machine.group(), SimulatedPartitions.capacity("", Long.MAX_VALUE, () -> 0))
+        new RaftMember(node, machine.group())
             .group(host.loop("group"), transport, 0, random.nextLong() >>> 1);
     return new GroupMetadata(new Router(host.loop("router"), group), METADATA_TIMEOUT);
   }

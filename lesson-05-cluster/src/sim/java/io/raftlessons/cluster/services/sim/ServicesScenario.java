@@ -216,9 +216,11 @@ public final class ServicesScenario implements Scenario {
       if (oldRulesUntil > 0) {
         node.capacity().use(oldRules);
       } else if (limits.evictsOutputs() || limits.expiresSoon()) {
-        // Until its version is stored, a cluster has the rules of version 0.4. Those forget a call
-        // with its output, so they promise a single run only if no output is evicted.
+        // Until its version is stored, a cluster has the rules of version 0.17. Those forget the
+        // state of a workflow with its output, and the id of a call without a key.
         node.capacity().use(RuleLevel.LATEST);
+      } else if (isTiny) {
+        node.capacity().use(RuleLevel.V0_4); // A log of version 0.19 begins with such records.
       }
       node.version()
           .raiseUnless(

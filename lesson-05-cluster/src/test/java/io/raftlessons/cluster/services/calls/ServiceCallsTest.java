@@ -8,8 +8,6 @@ import io.raftlessons.cluster.group.CallException;
 import io.raftlessons.cluster.group.CallException.Outcome;
 import io.raftlessons.cluster.group.Group;
 import io.raftlessons.cluster.group.Place;
-import io.raftlessons.cluster.log.RuleLevel;
-import io.raftlessons.cluster.log.Rules;
 import io.raftlessons.cluster.router.VirtualLoop;
 import io.raftlessons.cluster.services.ServiceCallException;
 import io.raftlessons.cluster.services.ServiceDirectory;
@@ -49,7 +47,6 @@ class ServiceCallsTest {
           List.of(new PendingGroup(), new PendingGroup()),
           machine,
           () -> this.timerTime,
-          () -> Rules.of(RuleLevel.LATEST),
           partition -> false,
           1,
           Limits.PART_BYTES,

@@ -8,8 +8,6 @@ import com.google.protobuf.ByteString;
 import io.raftlessons.cluster.config.Reads;
 import io.raftlessons.cluster.group.Group;
 import io.raftlessons.cluster.group.Place;
-import io.raftlessons.cluster.log.RuleLevel;
-import io.raftlessons.cluster.log.Rules;
 import io.raftlessons.cluster.router.VirtualLoop;
 import io.raftlessons.cluster.services.ServiceCallException;
 import io.raftlessons.cluster.services.machine.InvocationIds;
@@ -37,7 +35,6 @@ class WaitingCallersTest {
           List.of(new SilentGroup()),
           new SilentReader(),
           () -> 0,
-          () -> Rules.of(RuleLevel.LATEST),
           partition -> false,
           1,
           Limits.PART_BYTES,

@@ -7,7 +7,6 @@ import com.google.protobuf.ByteString;
 import io.raftlessons.cluster.config.Reads;
 import io.raftlessons.cluster.group.Group;
 import io.raftlessons.cluster.group.Place;
-import io.raftlessons.cluster.log.Rules;
 import io.raftlessons.cluster.log.wire.Room;
 import io.raftlessons.cluster.services.ServiceCommands;
 import io.raftlessons.cluster.services.calls.ServiceCalls;
@@ -96,7 +95,6 @@ public final class LocalPartitions {
             groups,
             this::read,
             System::currentTimeMillis,
-            () -> Rules.of(room.build()),
             partition -> false,
             1,
             Limits.PART_BYTES,

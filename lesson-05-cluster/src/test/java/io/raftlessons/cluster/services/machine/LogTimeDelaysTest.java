@@ -58,17 +58,29 @@ class LogTimeDelaysTest {
   }
 
   @Test
-  void leaderAsksForNoConversionThatAMemberWouldIgnore() {
+  void leaderAsksForTheConversionAfterItHasStartedFromASnapshotOfVersion07() throws IOException {
     delayedCall(RuleLevel.V0_7, "");
-    upgrade(RuleLevel.V0_8);
-    assertThat(replica.machine.mustConvertDelays(replica.room.build())).isFalse();
+    Replica.restore(replica.machine, replica.snapshot());
+    upgrade(RuleLevel.INITIAL);
+    assertThat(replica.machine.mustConvertDelays(replica.room.build())).isTrue();
   }
 
   @Test
-  void leaderAsksForNoConversionAfterASnapshotHasReplacedItsState() throws IOException {
+  void leaderAsksForNoConversionAfterASnapshotOfLevel017HasReplacedItsState() throws IOException {
+    replica.room.setQuorumTime(replica.time);
+    delayedCall(RuleLevel.V0_17, "");
+    byte[] snapshot = replica.snapshot();
     delayedCall(RuleLevel.V0_7, "");
-    Replica.restore(replica.machine, replica.snapshot());
-    upgrade(RuleLevel.V0_9);
+    Replica.restore(replica.machine, snapshot);
+    upgrade(RuleLevel.V0_17);
+    assertThat(replica.machine.mustConvertDelays(replica.room.build())).isFalse();
+  }
+
+  /** A partition without services would otherwise get a record each second, forever. */
+  @Test
+  void leaderAsksForNoConversionAfterASnapshotWithoutCalls() {
+    replica.machine.restore(MachineState.EMPTY);
+    upgrade(RuleLevel.INITIAL);
     assertThat(replica.machine.mustConvertDelays(replica.room.build())).isFalse();
   }
 
