@@ -356,25 +356,6 @@ tests:
         exp_samples:
           - {labels: '{alertname="RaftRequestsSlow"}', value: 1}
 
-  - name: a node of 0.17 fails, refuses and delays requests
-    interval: 1m
-    input_series:
-      - series: raft_ingress_requests_seconds_count{status="503"}
-        values: 0+10x30
-      - series: raft_ingress_requests_seconds_sum{status="503"}
-        values: 0+100x30
-      - series: raft_ingress_requests_seconds_count{status="429"}
-        values: 0+10x30
-      - series: raft_ingress_requests_seconds_sum{status="429"}
-        values: 0+1x30
-    promql_expr_test:
-      - expr: *fired
-        eval_time: 30m
-        exp_samples:
-          - {labels: '{alertname="RaftRequestsFail"}', value: 1}
-          - {labels: '{alertname="RaftOverloaded"}', value: 1}
-          - {labels: '{alertname="RaftRequestsSlow"}', value: 1}
-
   - name: calls keep failing
     interval: 1m
     input_series:

@@ -67,8 +67,7 @@ groups:
 
   - name: raft-requests
     rules:
-      # A registered handler chooses its own status and duration, so these rules leave them out. They
-      # use "!=", which also selects the requests of nodes up to 0.17, whose metric lacks the label.
+      # A registered handler chooses its own status and duration, so these rules leave them out.
       - alert: RaftRequestsFail
         expr: |
           sum by (cluster_name) (rate(raft_ingress_requests_seconds_count{status=~"5..", waited_for!="handler"}[5m]))

@@ -1,7 +1,6 @@
 package io.raftlessons.guards;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
-import static com.tngtech.archunit.core.domain.properties.CanBeAnnotated.Predicates.annotatedWith;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -60,11 +59,9 @@ class LayeringTest {
         .check(PRODUCT);
   }
 
-  /** A deprecated class does not count, because it may forward to its successor. */
   @Test
   void packagesHaveNoCycles() {
-    JavaClasses current = PRODUCT.that(not(annotatedWith(Deprecated.class)));
-    slices().matching("io.raftlessons.(*)..").should().beFreeOfCycles().check(current);
+    slices().matching("io.raftlessons.(*)..").should().beFreeOfCycles().check(PRODUCT);
   }
 
   /** Each subpackage counts separately, and so does the package {@code cluster} itself. */
