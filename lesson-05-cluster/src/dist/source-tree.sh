@@ -58,7 +58,7 @@ build_program() {
 }
 
 # Copies the built jars, and checks the copy, because another call of Maven may be writing them.
-# Hard links would be faster, but Maven overwrites files in place on branches of older releases.
+# Hard links would be faster, but a build that overwrote a jar in place would change the copy too.
 copy_program() {
   rm -rf "$copy" &&
     mkdir -p "$copy" &&
@@ -114,7 +114,7 @@ delete_unused_copies() {
 }
 
 # Sets $jar to the program of a running cluster. Returns 1 if no cluster of this clone is running.
-# A cluster runs from 'target' if an older release has started it, or if no copy could be written.
+# A cluster runs from 'target' if no copy could be written.
 use_running_program() {
   for running in "$copies"/*/lesson-05-cluster.jar "$jar"; do
     if [ -f "$running" ] &&

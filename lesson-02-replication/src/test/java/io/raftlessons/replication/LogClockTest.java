@@ -100,8 +100,8 @@ class LogClockTest {
   }
 
   /**
-   * An earlier version of this program accepted any wall clock, so logs may contain times in the
-   * future. Log time must still advance, or nothing would expire.
+   * A stored log may contain times in the future, if a wrong wall clock has stamped its entries.
+   * Log time must still advance, or nothing would expire.
    */
   @Test
   void logTimeThatIsFarAheadRunsAtHalfSpeed() {

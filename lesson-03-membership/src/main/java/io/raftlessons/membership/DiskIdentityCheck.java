@@ -92,8 +92,8 @@ final class DiskIdentityCheck {
    * the server at the member's address can have received one. A copy of its disk at another address
    * cannot.
    *
-   * <p>A server of an earlier version does not report which messages it has received. Its answers
-   * to a leader or candidate are accepted.
+   * <p>A vote or an acknowledgement of this term also counts if its sender names no start of this
+   * server. Otherwise the leader would record the disk of a new member later.
    */
   boolean isFromItsAddress(Envelope message, boolean ofThisTerm) {
     return ownLife == 0

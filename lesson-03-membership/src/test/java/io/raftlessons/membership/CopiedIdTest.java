@@ -24,7 +24,7 @@ class CopiedIdTest {
   private static final long SECOND_PROCESS = 2;
   private static final long EMPTY_DISK = 99;
 
-  /** Servers up to version 0.12 do not name their disk. */
+  /** The disk in a {@link PeerIdentity} of a transport that does not know the disk. */
   private static final long UNKNOWN_DISK = 0;
 
   private final Map<String, PeerIdentity> answers = new TreeMap<>();

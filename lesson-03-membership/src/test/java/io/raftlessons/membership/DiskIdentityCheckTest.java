@@ -111,19 +111,15 @@ class DiskIdentityCheckTest {
     assertThat(guard.answersAnother(hearing(life(2), vote("s2", 5)))).isTrue();
     assertThat(guard.answersAnother(acknowledged(9))).isFalse();
     assertThat(guard.answersAnother(hearing(0, acknowledged(9))))
-        .as("is an answer from a server of an earlier version")
+        .as("is an answer that names no start of this server")
         .isFalse();
     assertThat(guard.answersAnother(hearing(life(2), heartbeat())))
         .as("is a heartbeat, which answers nothing")
         .isFalse();
   }
 
-  /**
-   * A server of an earlier version does not report from which start of this server it has received
-   * messages.
-   */
   @Test
-  void answerFromEarlierVersionProvesItsStart() {
+  void answerThatNamesNoStartOfThisServerProvesTheStartOfItsSender() {
     assertThat(refused(RECORDED, hearing(0, from(vote("s2", 5), 2, 4)))).isEmpty();
     assertThat(refused(RECORDED, hearing(0, from(vote("s2", 5), 2, 3)))).startsWith("its disk");
   }

@@ -34,7 +34,7 @@ class LeftOutServersTest {
     }
   }
 
-  /** Crashes all servers. If {@code released}, the stores are those of an earlier version. */
+  /** Crashes all servers. If {@code released}, the stores lack the group's id, as in 0.13. */
   private void stopAll(boolean released) {
     for (String id : List.of("s1", "s2", "s3")) {
       group.kill(id);
@@ -113,7 +113,7 @@ class LeftOutServersTest {
     assertLeftOut("s3");
   }
 
-  /** Earlier versions ignore the refusal while they have a leader. */
+  /** The refusals lose their bodies on the way, so the servers that were left out keep running. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void serversThatDoNotStopCannotTakeTheGroupBack(boolean released) throws IOException {
@@ -121,7 +121,7 @@ class LeftOutServersTest {
     recoverFirst();
     group.sent =
         message -> {
-          // Those versions neither send nor read an id, so only the terms keep the groups apart.
+          // Without the ids of the groups, only the terms keep the groups apart.
           Envelope.Builder sent = released ? message.toBuilder().clearGroup() : message.toBuilder();
           return (message.hasStorageRefused() ? sent.clearBody() : sent).build();
         };

@@ -88,9 +88,9 @@ class OtherGroupTest {
     return ids;
   }
 
-  /** Versions before this check store no id and send none. */
+  /** A hard state of version 0.13 or earlier has no id of the group. */
   @Test
-  void groupOfEarlierVersionGetsIdDuringRollingUpgrade() throws IOException {
+  void groupWithoutStoredIdGetsOneWhileItsServersRestart() throws IOException {
     SortedSet<String> upgraded = new TreeSet<>();
     group.sent =
         message ->

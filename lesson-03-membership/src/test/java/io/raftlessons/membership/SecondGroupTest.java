@@ -103,7 +103,7 @@ class SecondGroupTest {
     assertThat(log("s3")).isEqualTo(before);
   }
 
-  /** A leader of version 0.13 or earlier admits the refusal, and would adopt a later term. */
+  /** A leader that admitted a refusal with a later term would adopt that term, and step down. */
   @Test
   void refusalHasStaleTermAlthoughItsSenderIsInLaterTerm() throws IOException {
     runFirstGroup();

@@ -344,8 +344,8 @@ class EmbeddingTest {
   }
 
   /**
-   * Released programs use the MapDB stores without a dependency of their own on MapDB. MapDB
-   * requires ranges of versions, for which Maven would replace the versions of any program.
+   * Programs use the MapDB stores without a dependency of their own on MapDB. MapDB requires ranges
+   * of versions, for which Maven would replace the versions of any program.
    */
   @Test
   void programsGetMapDbButNotItsVersionRanges() throws IOException {

@@ -136,7 +136,7 @@ class RaftBuilderTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"[::]", "[0:0:0:0:0:0:0:0]", "::0"})
-  void spellingsOfAllAddressesThatVersion05AcceptsNeedNoAdvertisedAddress(String all) {
+  void unusualSpellingsOfAllAddressesNeedNoAdvertisedAddress(String all) {
     assertThat(TcpOptions.builder("a", 0).bind(all, 7001).build().bindHost()).isEqualTo(all);
   }
 

@@ -70,7 +70,7 @@ record ClusterFiles(Path root, Classes classes) {
     load(server);
   }
 
-  /** Refuses a directory of another cluster. Gives the id to a directory of an older version. */
+  /** Refuses a directory of another cluster. Gives the id to a directory of 0.10 or 0.11. */
   void requireSameCluster(int server) throws IOException {
     Path idFile = directoryOf(server).resolve(ID_FILE);
     if (!Files.exists(idFile) && isNumberUsed(server)) {

@@ -16,8 +16,8 @@ import java.util.Base64;
  */
 final class Encoding {
   /**
-   * The prefix that distinguishes our commands from Raft's own entries. A server of version 0.10
-   * stops at this prefix with an error, instead of skipping the write.
+   * The prefix that distinguishes our commands from Raft's own entries. It also tells them from the
+   * stored commands of version 0.10, so it must not change.
    */
   private static final String COMMAND_PREFIX = "store needs-version-0.11 ";
 

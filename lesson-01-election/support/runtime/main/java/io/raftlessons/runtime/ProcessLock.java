@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
  * <p>A lock of the operating system is not enough. POSIX drops it when the process closes any
  * descriptor of the file, for example because the program copies its data directory. So the file
  * also names its {@link LockOwner}, and the owner renews the lock every {@value #RENEWAL_MILLIS}
- * ms. The renewal keeps out the processes that do not look for the owner or cannot see it: those of
- * version 0.4 and earlier, of another user, or in another container.
+ * ms. The renewal keeps out the processes that cannot see the owner: those of another user, or in
+ * another container.
  *
  * <p>Java does not lock a byte twice. So the file has two regions, its first byte and all others. A
  * process needs both to become the owner. The owner then holds one, and renews the lock by taking

@@ -42,7 +42,7 @@ public record TcpOptions(
   public TcpOptions {
     StreamHeader.checkId(localId);
     if (advertisedAddress.isEmpty()) {
-      // Version 0.5 accepts other spellings of these addresses, so they get only a warning.
+      // Other spellings of these addresses, such as "::0", get only a warning from the transport.
       check(
           !bindHost.equals("0.0.0.0") && !bindHost.equals("::"),
           "advertisedAddress must be set if bindHost means all addresses (0.0.0.0 or ::)");

@@ -66,17 +66,17 @@ class ProcessLockTest {
   }
 
   @Test
-  void releasedVersionRefusesAndIsRefused() throws Exception {
-    try (FileChannel released = openLikeARelease()) {
-      assertThat(released.tryLock()).isNotNull();
+  void processThatIgnoresTheOwnerRefusesAndIsRefused() throws Exception {
+    try (FileChannel plain = openLockFile()) {
+      assertThat(plain.tryLock()).isNotNull();
       assertThat(ask("lock")).contains(IN_USE);
     }
     assertThat(ask("lock")).isEqualTo("done");
-    assertThat(releaseGetsTheLock()).isFalse();
+    assertThat(plainLockSucceeds()).isFalse();
     assertThat(ask("copy")).isEqualTo("done");
-    await("the renewal of the lock").until(() -> !releaseGetsTheLock());
+    await("the renewal of the lock").until(() -> !plainLockSucceeds());
     assertThat(ask("close")).isEqualTo("done");
-    assertThat(releaseGetsTheLock()).isTrue();
+    assertThat(plainLockSucceeds()).isTrue();
   }
 
   @Test
@@ -89,14 +89,14 @@ class ProcessLockTest {
     lock(directory).close();
   }
 
-  /** Version 0.4 and earlier ones lock the whole file, and do not read it. */
-  private boolean releaseGetsTheLock() throws IOException {
-    try (FileChannel released = openLikeARelease()) {
-      return released.tryLock() != null;
+  /** Locks the whole file without reading its owner, and returns whether that has succeeded. */
+  private boolean plainLockSucceeds() throws IOException {
+    try (FileChannel plain = openLockFile()) {
+      return plain.tryLock() != null;
     }
   }
 
-  private FileChannel openLikeARelease() throws IOException {
+  private FileChannel openLockFile() throws IOException {
     return FileChannel.open(
         directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
   }

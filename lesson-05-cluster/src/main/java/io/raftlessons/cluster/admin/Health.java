@@ -27,10 +27,9 @@ import java.util.stream.Stream;
  *     sentence
  * @param notes one sentence for each fact that an operator should know, but need not fix
  * @param catchingUp the progress of this node; empty unless it is catching up
- * @param journals the room that the calls of registered services use; empty if the node has an
- *     older version
+ * @param journals the room that the calls of registered services use; empty if it is unknown
  * @param numRetained the value of {@code worker.snapshots.num-retained}, or {@code unset}; empty if
- *     the node has no archive or an older version
+ *     the node has no archive
  */
 public record Health(
     String status,

@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param failures number of failed uploads and failed reads of the archive since this node started
  * @param problem the reason why the last attempt failed, or that an upload is late; empty otherwise
  * @param lagSeconds age of the oldest write that the archive lacks; 0 only if it lacks none. Empty
- *     if the node has an older version
+ *     if the lag has not been measured
  * @param lagLimitSeconds the upload interval plus the time that an upload may take
  * @param pruneProblem the reason why this leader cannot delete old snapshots; empty if it can
  */

@@ -8,9 +8,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets a follower ask the leader for an upload that is due and does not arrive. The leader may have
- * version 0.9, or may know that the records which this follower has skipped are no writes. The
- * archive's loop owns the state.
+ * Lets a follower ask the leader for an upload that is due and does not arrive. The leader may know
+ * that the records which this follower has skipped are no writes. The archive's loop owns the
+ * state.
  */
 final class UploadReminder {
   private static final Logger log = LoggerFactory.getLogger(UploadReminder.class);

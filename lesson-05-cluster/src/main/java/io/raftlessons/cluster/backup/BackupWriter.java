@@ -39,7 +39,7 @@ public final class BackupWriter {
     meta = parse("the snapshot's " + META, metaJson);
     zip = new ZipOutputStream(out);
     zip.setLevel(Deflater.BEST_SPEED);
-    // The state has the same format with and without partitions, so older programs can restore it.
+    // The state has the same format with and without partitions, so the file names none.
     put(ClusterIdentity.FILE, cluster.withPartitions(0).json().getBytes(StandardCharsets.UTF_8));
     put(META, metaJson);
     zip.putNextEntry(new ZipEntry(STATE));

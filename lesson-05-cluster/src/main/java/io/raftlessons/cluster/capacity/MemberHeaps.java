@@ -7,7 +7,7 @@ import java.util.TreeMap;
 
 /**
  * Reads and writes the entries of {@link Capacity#HEAPS}. A node stores its nominal heap under its
- * name. If its JVM may grow further, it adds an entry that version 0.9 keeps but ignores.
+ * name. If its JVM may grow further, it adds a second entry with its largest heap.
  */
 final class MemberHeaps {
   private static final String MAX_SUFFIX = "/max";
@@ -31,7 +31,7 @@ final class MemberHeaps {
       if (nominal != null) {
         MemoryBudget automatic =
             MemoryBudget.automatic(entries.getOrDefault(member + MAX_SUFFIX, nominal));
-        // A node that goes back to version 0.9 leaves a maximum that does not match its heap.
+        // In entries that version 0.9 has rewritten, the maximum may not match the heap.
         budgets.put(
             member, automatic.heapBytes() == nominal ? automatic : new MemoryBudget(nominal));
       }

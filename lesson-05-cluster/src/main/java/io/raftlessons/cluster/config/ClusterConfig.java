@@ -327,7 +327,7 @@ public final class ClusterConfig {
 
   private void checkAdvertisedAddress() {
     String address = get(Settings.ADVERTISED_ADDRESS);
-    // Version 0.5 accepts other spellings of these addresses, so the transport only warns of them.
+    // Other spellings of these addresses, such as "::0", get only a warning from the transport.
     if (address.equals("0.0.0.0") || address.equals("::")) {
       throw new ConfigException(
           "%s is %s, which is no address to connect to; set it to an address of this machine"

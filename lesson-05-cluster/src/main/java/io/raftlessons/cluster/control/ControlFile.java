@@ -25,7 +25,7 @@ import tools.jackson.databind.node.ObjectNode;
 public record ControlFile(int port, String token, long pid) {
   private static final String NAME = "control";
 
-  /** The field that identifies the launcher's directory. Launchers before 0.17 do not write it. */
+  /** The field that identifies the launcher's directory. A file of 0.16 or earlier lacks it. */
   private static final String DIRECTORY = "directory";
 
   private static final int MAX_BYTES = 1024;

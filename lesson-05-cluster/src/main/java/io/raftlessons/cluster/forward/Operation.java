@@ -29,8 +29,8 @@ record Operation(byte[] bytes, boolean isQuery, boolean lease) {
 
   /**
    * Returns the outcome if the other node answers that it did nothing. A refused command may still
-   * have been appended: a node that has restarted, or that runs version 0.17 or older, does not
-   * recognize a duplicated message, and the sender sees only one of the two answers.
+   * have been appended: a node that has restarted does not recognize a duplicated message, and the
+   * sender sees only one of the two answers.
    */
   Outcome refusedElsewhere(ForwardReply.Outcome refusal) {
     return isQuery && refusal == ForwardReply.Outcome.BUSY ? Outcome.BUSY : unanswered();

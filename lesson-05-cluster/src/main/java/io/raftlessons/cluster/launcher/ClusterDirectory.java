@@ -213,8 +213,9 @@ final class ClusterDirectory {
   }
 
   /**
-   * Decides the number of partitions, unless the cluster has partitions already. The data of older
-   * versions has none: its Raft group has all keys, and the partitions take them over.
+   * Decides the number of partitions, unless the cluster has partitions already. Data whose {@code
+   * cluster.json} has format 2 has none: its Raft group has all keys, and the partitions take them
+   * over.
    *
    * @param partitions the number for a cluster without partitions
    */

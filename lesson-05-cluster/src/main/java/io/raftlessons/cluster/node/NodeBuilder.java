@@ -86,7 +86,7 @@ public final class NodeBuilder {
   private final Raft raft;
   private final AttemptQueue attemptQueue;
 
-  /** Finds the keys of the chains; empty in a simulation, which has no data of earlier versions. */
+  /** Finds the keys of the chains; empty in a simulation, whose keys have no regional digits. */
   private Optional<RegionalChains> regionalChains = Optional.empty();
 
   /**
@@ -193,9 +193,9 @@ public final class NodeBuilder {
   }
 
   /**
-   * Lets the node find the chains of earlier versions. Call this method before {@link #build}.
+   * Lets the node find chains with regional digits. Call this method before {@link #build}.
    *
-   * @return a supplier of the warning that an earlier version has lost records
+   * @return a supplier of the warning that a partition has a second chain, and may lack records
    */
   public Supplier<Optional<String>> findRegionalChains() {
     RegionalChains chains = new RegionalChains(raft, machine, host.loop("apply"));

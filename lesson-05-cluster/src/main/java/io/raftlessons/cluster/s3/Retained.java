@@ -29,10 +29,10 @@ import tools.jackson.databind.node.ObjectNode;
  *
  * @param version number of this list; starts at 1 and increases with each change
  * @param snapshots newest first; the indexes are strictly decreasing
- * @param notes by the id of the snapshot. Versions up to 0.10 ignore the notes, and write none
+ * @param notes by the id of the snapshot. A list of version 0.10 or earlier has none
  * @param abandonedIndex the index up to which failed uploads may be deleted, so that no snapshot up
- *     to this index may be added; 0 or higher than {@link #newestIndex}. Versions up to 0.19 ignore
- *     this index
+ *     to this index may be added; 0 or higher than {@link #newestIndex}. A list of version 0.19 or
+ *     earlier has 0
  */
 record Retained(
     long version,

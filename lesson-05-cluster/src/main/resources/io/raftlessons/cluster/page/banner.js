@@ -15,7 +15,7 @@ function showBanner() {
   showSource();
 }
 
-/** Returns the problems; undefined if the node does not know them yet, or has an older version. */
+/** Returns the problems; undefined if the node does not know them yet. */
 function problemsOf(state) {
   if (!state.isLost) return state.problems;
   const commands = state.members.map(member => `'cluster start ${numberOf(member.name)}'`);

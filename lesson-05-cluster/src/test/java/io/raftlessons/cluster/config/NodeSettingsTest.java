@@ -71,7 +71,7 @@ class NodeSettingsTest {
   }
 
   @Test
-  void spellingOfAllAddressesThatVersion05AdvertisesIsAccepted() {
+  void unusualSpellingOfAllAddressesCanBeAdvertised() {
     environment.put("RAFT_ADVERTISED_ADDRESS", "::0");
     assertThat(load().advertised(1, Settings.Listener.NODE)).isEqualTo("[::0]:5122");
   }

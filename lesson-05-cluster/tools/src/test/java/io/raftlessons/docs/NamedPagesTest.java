@@ -23,7 +23,7 @@ class NamedPagesTest {
     Set<String> named = new TreeSet<>();
     for (Lesson lesson : Lesson.all()) {
       for (Path file : lesson.javaFiles()) {
-        // Students' files and the tests of this module may name pages of earlier releases.
+        // A starter never changes, even if its page moves. The tests of this module invent pages.
         Path inLesson = lesson.directory().relativize(file);
         if (!inLesson.startsWith("src/exercise") && !inLesson.startsWith("tools")) {
           PAGE.matcher(Files.readString(file)).results().forEach(page -> named.add(page.group()));

@@ -175,7 +175,7 @@ public final class StudentApi {
     offer(base);
     ClassNode type = ClassFiles.read(base);
     parents.add(base);
-    // The files of earlier versions of the course extend the abstract class.
+    // A student's stored file may extend the abstract class instead of the reference.
     parents.add(type.superName);
     usedBy(type).forEach(this::offer);
     usedBy(ClassFiles.read(type.superName)).stream()

@@ -6,7 +6,7 @@ import io.raftlessons.cluster.services.machine.wire.EndedInvocation;
 import io.raftlessons.cluster.services.wire.Handler;
 import io.raftlessons.replication.keyvalue.PersistentMap;
 
-/** Supplies the key table and the limits for a state that an earlier release has written. */
+/** Supplies the key table for a state of version 0.4, and the limits below rule level 0.17. */
 final class OldStates {
   private OldStates() {}
 

@@ -49,9 +49,9 @@ public record Limits(
     long inputTimeoutMillis,
     long maxKeys,
     Earlier earlier) {
-  /** The limits of one object and one journal in a cluster with members of 0.16 or earlier. */
+  /** The limits of one object and one journal for records below rule level 0.17. */
   public record Earlier(int maxObjectBytes, int maxJournalEntries) {
-    /** The limits of those releases. Their stored records must replay with the same numbers. */
+    /** The limits of those levels. Their stored records must replay with the same numbers. */
     public static final Earlier RELEASED = new Earlier(1 << 20, 10_000);
   }
 

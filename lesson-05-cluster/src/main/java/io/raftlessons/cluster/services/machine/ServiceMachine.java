@@ -578,7 +578,7 @@ public final class ServiceMachine {
     InvocationState state = invocation.state();
     Handler handler =
         deployments.handler(state.getDeployment(), state.getService(), state.getHandler());
-    // Earlier versions have not stored the reason of a pause, so the policy must tell it.
+    // A call that was paused below rule level 0.6 lacks the reason, so the policy must tell it.
     return state.getOutOfAttempts()
         || RetryDelays.isLast(handler.getRetryPolicy(), invocation.countedFailures());
   }

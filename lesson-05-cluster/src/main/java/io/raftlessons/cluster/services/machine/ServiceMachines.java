@@ -27,8 +27,8 @@ import java.util.stream.Stream;
  * <p>A node applies such a record only after the record that has sent the message. So its state
  * never contains an effect without its cause, and each snapshot is a consistent backup.
  *
- * <p>Earlier versions ran all invocations in the Raft group. Its machine still applies their
- * commands, until the command {@link Divide} moves its invocations to the partitions.
+ * <p>In data from before version 0.4, the Raft group may have all invocations. Its machine applies
+ * their commands, until the command {@link Divide} moves its invocations to the partitions.
  *
  * <p>All methods must be called on one loop, unless they say otherwise.
  */

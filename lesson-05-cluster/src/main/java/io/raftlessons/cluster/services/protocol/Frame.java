@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
  * @param type see {@link MessageType}
  * @param flags bit 15 requests an acknowledgement
  * @param time log time at which the message came into a journal, in milliseconds; 0 if it is in
- *     none, or if the cluster ran an earlier version then
+ *     none, or if its record lacks the rule {@code KEEPS_HISTORY}
  */
 public record Frame(int type, int flags, ByteString content, long time) {
   public static final int HEADER_BYTES = 8;

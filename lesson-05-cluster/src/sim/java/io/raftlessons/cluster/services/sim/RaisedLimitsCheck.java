@@ -64,7 +64,7 @@ final class RaisedLimitsCheck {
   private void exceeded(String what) {
     if (!isRaised) {
       throw new Violation(
-          NAME, "one " + what + " exceeds the limit of the members that run version 0.16");
+          NAME, "one " + what + " exceeds the limit for records below rule level 0.17");
     }
     reach.count("raised limits: " + what + " outgrows the earlier limit");
   }

@@ -421,9 +421,7 @@ final class ServiceClients {
     return command(invoke);
   }
 
-  /**
-   * Returns a call as an earlier version has appended it. A client repeats it after {@link #begin}.
-   */
+  /** Returns a call as a Raft log before 0.4 holds it. A client repeats it after {@link #begin}. */
   ServiceCommand earlierCall() {
     Program program = Program.random("c" + ++called, 0, random);
     Call retry = new Call(program, newId(program.target()));

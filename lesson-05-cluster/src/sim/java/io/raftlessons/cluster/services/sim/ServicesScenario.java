@@ -367,7 +367,7 @@ public final class ServicesScenario implements Scenario {
       transferring = false;
     }
 
-    /** Gives the Raft group calls, as an earlier version did. The faults interrupt their move. */
+    /** Gives the Raft group calls, as in a log before 0.4. The faults interrupt their move. */
     private void upgrade() {
       List<ServiceCommand> log = new ArrayList<>(List.of(deployments.first()));
       Stream.generate(clients::earlierCall).limit(4).forEach(log::add);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests the default limits of one call and one object before and after the upgrade to 0.17. */
+/** Tests the default limits of one call and one object below rule level 0.17 and from it on. */
 class RaisedLimitsTest {
   private final Replica replica = new Replica();
 
