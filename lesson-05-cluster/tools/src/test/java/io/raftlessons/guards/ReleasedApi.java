@@ -47,10 +47,6 @@ final class ReleasedApi {
   /** A new field of a message. Only generated classes implement the interface that shows it. */
   private static final String NEW_FIELD = ".*wire\\..*OrBuilder#.* METHOD_ADDED_TO_INTERFACE";
 
-  /** The methods of the direct mode, whose removal the changelog explains. */
-  private static final String REMOVED =
-      ".*#(direct|limitCallbacks|executeBlocking) METHOD_REMOVED.*";
-
   private final JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
   private final JarArchiveComparator comparator;
   private final Path jar;
@@ -166,7 +162,7 @@ final class ReleasedApi {
     part.getCompatibilityChanges().stream()
         .filter(change -> !change.isBinaryCompatible() || !change.isSourceCompatible())
         .map(change -> name + " " + change.getType())
-        .filter(problem -> !problem.matches(NEW_FIELD) && !problem.matches(REMOVED))
+        .filter(problem -> !problem.matches(NEW_FIELD))
         .forEach(problems::add);
   }
 
