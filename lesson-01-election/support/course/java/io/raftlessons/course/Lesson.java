@@ -21,7 +21,6 @@ public record Lesson(Path directory) {
       List.of(
           "src/main/java",
           "src/sim/java",
-          "src/compat/java",
           "support/runtime/main/java",
           "support/simulator/main/java");
 

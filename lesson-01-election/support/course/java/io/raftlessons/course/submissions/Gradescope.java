@@ -55,7 +55,6 @@ public final class Gradescope {
   private static final List<String> SOURCES =
       List.of(
           "src/main/java",
-          "src/compat/java",
           "support/runtime/main/java",
           "src/exercise",
           "src/test/scripts",

@@ -25,8 +25,7 @@ class AdviceTest {
    */
   @Test
   void noMessageAdvisesToDeleteTheDataOfANode() throws IOException {
-    try (Stream<Path> sources =
-        Stream.of(Path.of("src/main"), Path.of("src/compat"), Path.of("deploy"))) {
+    try (Stream<Path> sources = Stream.of(Path.of("src/main"), Path.of("deploy"))) {
       assertThat(sources.flatMap(AdviceTest::deletions)).isEmpty();
     }
   }

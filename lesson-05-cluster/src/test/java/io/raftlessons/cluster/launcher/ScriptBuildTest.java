@@ -27,7 +27,7 @@ class ScriptBuildTest {
       case "$*" in
         *package*)
           mkdir -p $3/target/lib
-          grep -qs damaged $3/target/$3.jar || cat $3/src/compat/* > $3/target/$3.jar || true ;;
+          grep -qs damaged $3/target/$3.jar || cat $3/src/main/* > $3/target/$3.jar || true ;;
       esac
       """;
 
@@ -46,7 +46,7 @@ class ScriptBuildTest {
       """;
 
   private static final String JAR = "lesson-05-cluster/target/lesson-05-cluster.jar";
-  private static final String SOURCE = "lesson-05-cluster/src/compat/Old.java";
+  private static final String SOURCE = "lesson-05-cluster/src/main/Old.java";
 
   private Path root;
 
