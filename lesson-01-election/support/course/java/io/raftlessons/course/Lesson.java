@@ -18,11 +18,7 @@ import java.util.stream.Stream;
 public record Lesson(Path directory) {
   /** The source roots of the jar. Most lessons have only some of them. */
   private static final List<String> PRODUCT_ROOTS =
-      List.of(
-          "src/main/java",
-          "src/sim/java",
-          "support/runtime/main/java",
-          "support/simulator/main/java");
+      List.of("src/main/java", "support/runtime/main/java", "support/simulator/main/java");
 
   /** The source roots of the tests, the course and the tools. */
   private static final List<String> TEST_ROOTS =
@@ -37,6 +33,7 @@ public record Lesson(Path directory) {
           "tools/src/test/java");
 
   static final String BUGS = "src/test/bugs";
+  private static final Pattern SIMULATION = Pattern.compile(".*/(sim|history|node)/[^/]+");
   private static final Pattern NUMBERED = Pattern.compile("lesson-0([1-9])-.*");
 
   /** Returns the lessons of the repository that contains the working directory, in their order. */
@@ -150,6 +147,13 @@ public record Lesson(Path directory) {
   /** Returns the Java files of the lesson's jar. */
   public List<Path> productFiles() throws IOException {
     return javaFiles(existing(PRODUCT_ROOTS));
+  }
+
+  /** Returns the Java files of the lesson's simulations that are not in its jar. */
+  public List<Path> simulationFiles() throws IOException {
+    return javaFiles(existing(List.of("src/course/java"))).stream()
+        .filter(file -> SIMULATION.matcher(file.toString().replace('\\', '/')).matches())
+        .toList();
   }
 
   /** Returns the Java files that students edit. */

@@ -25,7 +25,9 @@ class AdviceTest {
   void noMessageAdvisesToDeleteOrRestoreFiles() throws IOException {
     List<String> harmful = new ArrayList<>();
     for (Lesson lesson : Lesson.all().subList(0, 4)) {
-      for (Path file : lesson.productFiles()) {
+      List<Path> files = new ArrayList<>(lesson.productFiles());
+      files.addAll(lesson.simulationFiles());
+      for (Path file : files) {
         String joined = Files.readString(file).replaceAll("\"\\s*\\+ \"", "");
         HARMFUL.matcher(joined).results().map(MatchResult::group).forEach(harmful::add);
       }

@@ -25,7 +25,8 @@ class AdviceTest {
    */
   @Test
   void noMessageAdvisesToDeleteTheDataOfANode() throws IOException {
-    try (Stream<Path> sources = Stream.of(Path.of("src/main"), Path.of("deploy"))) {
+    try (Stream<Path> sources =
+        Stream.of(Path.of("src/main"), Path.of("src/course"), Path.of("deploy"))) {
       assertThat(sources.flatMap(AdviceTest::deletions)).isEmpty();
     }
   }

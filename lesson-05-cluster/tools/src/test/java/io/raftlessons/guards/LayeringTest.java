@@ -24,12 +24,12 @@ import org.junit.jupiter.api.Test;
  * ArchUnit fails if a layer is empty, so a renamed package cannot switch a rule off.
  */
 class LayeringTest {
-  private static final JavaClasses PRODUCT = Repository.productClasses();
+  private static final JavaClasses PRODUCT = Repository.productAndSimulationClasses();
 
   @Test
   void productClassesContainNoTestClasses() {
     assertThat(PRODUCT.stream().map(JavaClass::getName))
-        .contains("io.raftlessons.core.RaftCore", "io.raftlessons.replication.LogStore")
+        .contains("io.raftlessons.core.RaftCore", "io.raftlessons.replication.history.History")
         .allMatch(name -> name.startsWith("io.raftlessons."))
         .noneMatch(name -> name.startsWith("io.raftlessons.guards."));
   }

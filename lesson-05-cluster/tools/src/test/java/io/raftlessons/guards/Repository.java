@@ -5,7 +5,10 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.Location;
+import io.raftlessons.course.Lesson;
 import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,11 +49,40 @@ final class Repository {
    * Within one Maven run, a lesson is a directory before the package phase and a jar after it.
    */
   static JavaClasses productClasses() {
+    return imported(productClassLocations());
+  }
+
+  /** Returns the classes of {@link #productClasses}, and those of the lessons' simulations. */
+  static JavaClasses productAndSimulationClasses() {
+    List<Location> locations = new ArrayList<>(productClassLocations());
+    try {
+      for (Lesson lesson : Lesson.all()) {
+        Path sources = lesson.directory().resolve("src/course/java");
+        Path classes = lesson.directory().resolve("target/test-classes");
+        for (Path source : lesson.simulationFiles()) {
+          Path compiled = classes.resolve(sources.relativize(source));
+          String glob = String.valueOf(source.getFileName()).replace(".java", "{,$*}.class");
+          try (var files = Files.newDirectoryStream(compiled.resolveSibling(""), glob)) {
+            files.forEach(file -> locations.add(Location.of(file)));
+          }
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return imported(locations);
+  }
+
+  private static List<Location> productClassLocations() {
     List<Location> locations = new ArrayList<>();
     for (Path path : productLocations()) {
       String uri = path.toUri().toString();
       locations.add(Location.of(URI.create(uri.endsWith(".jar") ? "jar:" + uri + "!/" : uri)));
     }
+    return locations;
+  }
+
+  private static JavaClasses imported(List<Location> locations) {
     // The rules need only the names of library classes. Reading these classes would take seconds.
     return ArchConfiguration.withThreadLocalScope(
         configuration -> {
