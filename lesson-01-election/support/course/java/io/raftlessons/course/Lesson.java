@@ -25,7 +25,6 @@ public record Lesson(Path directory) {
       List.of(
           "src/test/java",
           "src/course/java",
-          "support/own-raft/java",
           "support/runtime/test/java",
           "support/simulator/test/java",
           "support/course/java",

@@ -40,7 +40,7 @@ class SourceFingerprintTest {
         "pom.xml",
         "lesson-01/support/course/A.java",
         "lesson-02/src/test/scripts/a.script",
-        "lesson-02/support/own-raft/A.java"
+        "lesson-02/src/course/A.java"
       })
   void addedOlderAndDeletedSourcesChangeTheFingerprint(String path) throws IOException {
     String before = ofLesson2();
