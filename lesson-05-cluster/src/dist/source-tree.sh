@@ -14,7 +14,7 @@ copies="$here/.programs"
 # Runs 'find' on the sources of the program, without the temporary files of editors.
 find_sources() {
   (cd "$root" && find pom.xml lesson-*/pom.xml lesson-*/src/main \
-    lesson-*/support/runtime/main -type f ! -name '.*' ! -name '*~' "$@" 2>/dev/null)
+    -type f ! -name '.*' ! -name '*~' "$@" 2>/dev/null)
 }
 
 sources_checksum() {

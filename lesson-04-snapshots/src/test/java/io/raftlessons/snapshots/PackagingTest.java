@@ -115,8 +115,6 @@ class PackagingTest {
     // One lesson keeps the test short. Lesson 1 has most source roots, one of them generated.
     String lesson = "lesson-01-election";
     copy(lesson + "/src/main");
-    copy(lesson + "/support/runtime/main");
-    copy(lesson + "/support/simulator/main");
     maven("-pl", lesson, "-am", "-Dmaven.main.skip", "test-compile", "javadoc:jar");
     Path jar = build.resolve(lesson + "/target/" + lesson + "-" + version() + "-javadoc.jar");
     try (ZipFile zip = new ZipFile(jar.toFile())) {

@@ -33,7 +33,7 @@ class Figure2PageTest {
       The column "source" names sections of the extended version of the paper, or of the thesis where it
       says so. "class" marks a rule that no text states but that implementations have got wrong.
 
-      This page is generated from `rules.txt` in lesson 1's `support/course/resources`. The format is described
+      This page is generated from `rules.txt` in lesson 1's `src/course/resources`. The format is described
       in `io.raftlessons.course.RuleBook`. This command updates the page:
 
       ```

@@ -20,7 +20,7 @@ class GraderImageTest {
 
   /** Matches the files that Maven reads before it grades. Only the package needs src/dist. */
   private static final String BUILD_FILE =
-      "pom\\.xml|\\.mvn/.*|lesson-[^/]*/(pom\\.xml|tools/pom\\.xml|src/(?!dist/).*|support/.*)";
+      "pom\\.xml|\\.mvn/.*|lesson-[^/]*/(pom\\.xml|tools/pom\\.xml|src/(?!dist/).*)";
 
   private final List<String> rules =
       Files.readAllLines(ROOT.resolve(".dockerignore")).stream()

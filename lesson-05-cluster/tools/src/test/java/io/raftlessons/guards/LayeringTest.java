@@ -109,9 +109,16 @@ class LayeringTest {
    */
   @Test
   void packagesOfTheCourseHaveNoCycles() throws IOException {
-    Path course = Repository.root().resolve("lesson-01-election/support/course");
+    Path course = Repository.root().resolve("lesson-01-election/src/course");
     Path exempt = course.resolve("java/io/raftlessons/course/GradeSubmission.java");
-    PackageGraph graph = packagesBelow(course, Set.of(exempt));
+    Path tests = course.resolveSibling("test/java/io/raftlessons");
+    PackageGraph graph =
+        packagesBelow(
+            Set.of(exempt),
+            course,
+            tests.resolve("course"),
+            tests.resolve("script"),
+            tests.resolve("console"));
     assertThat(graph.importsOf("io.raftlessons.course.lab")).contains("io.raftlessons.course");
     assertThat(graph.cycle()).as("packages of which each imports the next").isEmpty();
   }
@@ -119,17 +126,20 @@ class LayeringTest {
   @Test
   void packagesOfTheSiteHaveNoCycles() throws IOException {
     PackageGraph graph =
-        packagesBelow(Repository.root().resolve("docs/site/src/main/java"), Set.of());
+        packagesBelow(Set.of(), Repository.root().resolve("docs/site/src/main/java"));
     assertThat(graph.importsOf("io.raftlessons.site")).contains("io.raftlessons.site.pages");
     assertThat(graph.cycle()).as("packages of which each imports the next").isEmpty();
   }
 
-  private static PackageGraph packagesBelow(Path directory, Set<Path> exempt) throws IOException {
+  private static PackageGraph packagesBelow(Set<Path> exempt, Path... directories)
+      throws IOException {
     PackageGraph graph = new PackageGraph();
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.toList()) {
-        if (String.valueOf(file.getFileName()).matches("\\w+\\.java") && !exempt.contains(file)) {
-          graph.add(Files.readString(file));
+    for (Path directory : directories) {
+      try (Stream<Path> files = Files.walk(directory)) {
+        for (Path file : files.toList()) {
+          if (String.valueOf(file.getFileName()).matches("\\w+\\.java") && !exempt.contains(file)) {
+            graph.add(Files.readString(file));
+          }
         }
       }
     }

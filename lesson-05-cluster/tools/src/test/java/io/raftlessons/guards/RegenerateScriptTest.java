@@ -33,7 +33,7 @@ class RegenerateScriptTest {
   static void read() throws IOException {
     script = Files.readString(Repository.root().resolve(".ci/regenerate"));
     for (Lesson lesson : Lesson.all()) {
-      for (String directory : List.of("src", "support", "tools/src")) {
+      for (String directory : List.of("src", "tools/src")) {
         readTests(lesson.directory().resolve(directory));
       }
     }

@@ -20,7 +20,7 @@ final class JavadocPages {
   private static final Pattern INCLUDE = Pattern.compile("<sourceFileInclude>([^<]+)");
 
   private static final List<String> SOURCE_ROOTS =
-      List.of("src/main/java", "support/runtime/main/java", "target/generated-sources/protobuf");
+      List.of("src/main/java", "target/generated-sources/protobuf");
 
   /** Forbids requests to other hosts. The search and the tabs of a page need inline scripts. */
   private static final String POLICY =
