@@ -1,12 +1,16 @@
 package io.raftlessons.guards;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftlessons.course.Lesson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -23,6 +27,27 @@ class RepositoryTest {
       found.add(Repository.lessonOf(location.toUri().toString()));
     }
     assertThat(found).isEqualTo(directories).hasSizeGreaterThanOrEqualTo(3);
+  }
+
+  @Test
+  void everyLessonHasTheSameFiveFolders() throws IOException {
+    Optional<List<String>> committed = CommittedFiles.in(Repository.root());
+    assumeTrue(committed.isPresent(), "git cannot list the files of this copy");
+    List<String> files = committed.orElseThrow();
+    for (Lesson lesson : Lesson.all()) {
+      List<String> folders =
+          new ArrayList<>(List.of("course", "exercise", "hints", "main", "test"));
+      if (lesson.number().equals("5")) {
+        folders.add("dist");
+      }
+      assertThat(
+              files.stream()
+                  .filter(file -> file.startsWith(lesson.name() + "/src/"))
+                  .map(file -> file.split("/")[2])
+                  .distinct())
+          .as("the folders in %s/src", lesson.name())
+          .containsExactlyInAnyOrderElementsOf(folders);
+    }
   }
 
   @Test
