@@ -200,7 +200,12 @@ class TcpFaultsTest extends NetworkFixture {
       try (Socket deaf = port.accept()) {
         deaf.getOutputStream().write(RawClient.number(FramedSocket.MAGIC));
         deaf.getOutputStream()
-            .write(RawClient.framed(TcpAnswer.newBuilder().setProcess(1).build()));
+            .write(
+                RawClient.framed(
+                    TcpAnswer.newBuilder()
+                        .setProcess(1)
+                        .setContent(StreamHeader.CONTENT_VERSION)
+                        .build()));
         await().atMost(SOON).until(() -> stat(c, "peer.x.connected") == 1);
         // Each round trip to b lets the thread empty the queue to x as far as the socket allows.
         for (long round = 1; round <= 100; round++) {
