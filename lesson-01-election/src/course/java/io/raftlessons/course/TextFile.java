@@ -1,18 +1,13 @@
 package io.raftlessons.course;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.sigpwned.chardet4j.ByteOrderMark;
-import com.sigpwned.chardet4j.com.ibm.icu.text.CharsetDetector;
-import com.sigpwned.chardet4j.com.ibm.icu.text.CharsetMatch;
+import io.raftlessons.runtime.DecodedText;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * A text file as an editor saved it: in UTF-8, UTF-16 or Windows-1252, with or without a byte order
@@ -23,12 +18,6 @@ import java.util.stream.Stream;
  */
 public record TextFile(String text, Charset charset, boolean hasMark) {
   private static final String MARK = "\uFEFF";
-
-  /** Number of bytes that the detector gets. ICU recognizes UTF-16 by this many. */
-  private static final int SAMPLE_BYTES = 30;
-
-  /** The confidence with which ICU calls any bytes UTF-16. */
-  private static final int NO_EVIDENCE = 10;
 
   /** Reads a file that the caller may write again. */
   public static TextFile read(Path file) throws IOException {
@@ -47,27 +36,8 @@ public record TextFile(String text, Charset charset, boolean hasMark) {
 
   /** Decodes the bytes of a file. */
   public static TextFile decode(byte[] bytes) {
-    int start = ByteOrderMark.detect(bytes).map(ByteOrderMark::length).orElse(0);
-    byte[] content = Arrays.copyOfRange(bytes, start, bytes.length);
-    byte[] sample = Arrays.copyOf(bytes, Math.min(SAMPLE_BYTES, bytes.length));
-    // ICU's other matches are statistical: they take English with one umlaut in UTF-8 for Latin-1.
-    Stream<String> unicode =
-        Stream.of(new CharsetDetector().setText(sample).detectAll())
-            .filter(match -> match.getConfidence() > NO_EVIDENCE)
-            .map(CharsetMatch::getName)
-            .filter(name -> name.startsWith("UTF"));
-    // Latin-1 defines all bytes, so a file in another code page is written back unchanged.
-    Charset charset =
-        Stream.concat(unicode, Stream.of("windows-1252"))
-            .map(Charset::forName)
-            .filter(each -> isIn(each, content))
-            .findFirst()
-            .orElse(ISO_8859_1);
-    return new TextFile(new String(content, charset), charset, start > 0);
-  }
-
-  private static boolean isIn(Charset charset, byte[] bytes) {
-    return Arrays.equals(new String(bytes, charset).getBytes(charset), bytes);
+    DecodedText decoded = DecodedText.of(bytes);
+    return new TextFile(decoded.text(), decoded.charset(), decoded.hasMark());
   }
 
   /** Returns the content with {@code \n} at the end of its lines. */

@@ -2,7 +2,7 @@ package io.raftlessons.cluster.config;
 
 import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
-import io.raftlessons.cluster.text.DecodedText;
+import io.raftlessons.runtime.DecodedText;
 import io.raftlessons.runtime.Reasons;
 import java.io.CharConversionException;
 import java.io.IOException;

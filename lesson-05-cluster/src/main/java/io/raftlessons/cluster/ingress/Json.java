@@ -2,7 +2,7 @@ package io.raftlessons.cluster.ingress;
 
 import com.google.common.base.Utf8;
 import com.google.common.primitives.Bytes;
-import io.raftlessons.cluster.text.DecodedText;
+import io.raftlessons.runtime.DecodedText;
 import java.io.StringWriter;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package io.raftlessons.cluster.launcher;
 
-import io.raftlessons.cluster.text.DecodedText;
+import io.raftlessons.runtime.DecodedText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
