@@ -25,7 +25,7 @@ import tools.jackson.databind.node.ObjectNode;
 public record ControlFile(int port, String token, long pid) {
   private static final String NAME = "control";
 
-  /** The field that identifies the launcher's directory. A file of 0.16 or earlier lacks it. */
+  /** The field that identifies the launcher's directory. */
   private static final String DIRECTORY = "directory";
 
   private static final int MAX_BYTES = 1024;
@@ -61,11 +61,8 @@ public record ControlFile(int port, String token, long pid) {
         return Optional.empty();
       }
       JsonNode content = JSON.readTree(Files.readString(file));
-      boolean isCopy =
-          content.has(DIRECTORY) && !content.path(DIRECTORY).asString("").equals(directoryOf(file));
-      return isCopy || !content.isObject()
-          ? Optional.empty()
-          : Optional.of(JSON.treeToValue(content, ControlFile.class));
+      boolean isCopy = !content.path(DIRECTORY).asString("").equals(directoryOf(file));
+      return isCopy ? Optional.empty() : Optional.of(JSON.treeToValue(content, ControlFile.class));
     } catch (NoSuchFileException | JacksonException e) {
       return Optional.empty();
     }

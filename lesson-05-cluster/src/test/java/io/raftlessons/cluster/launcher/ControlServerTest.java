@@ -241,11 +241,4 @@ class ControlServerTest {
     new ControlClient(link, Duration.ofSeconds(10)).call("down", 0);
     assertThat(handled).containsExactly("down 0");
   }
-
-  @Test
-  void commandReachesAnOlderLauncherWhoseFileNamesNoDirectory() throws IOException {
-    Files.writeString(directory.controlFile(), JSON.writeValueAsString(server.file()));
-    client().call("down", 0);
-    assertThat(handled).containsExactly("down 0");
-  }
 }
