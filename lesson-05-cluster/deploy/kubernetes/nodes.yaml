@@ -86,9 +86,9 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 5
           resources:
-            requests: {cpu: 500m, memory: 1536Mi}
+            requests: {cpu: 500m, memory: 2048Mi}
             # There is no CPU limit, because a throttled node sends its heartbeats too late.
-            limits: {memory: 1536Mi}
+            limits: {memory: 2048Mi}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

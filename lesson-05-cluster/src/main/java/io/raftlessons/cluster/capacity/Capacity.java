@@ -195,7 +195,7 @@ public final class Capacity {
 
   /**
    * Returns whether accepted calls must wait. Neither their journals nor the finished workflows
-   * within their room must keep them from ending.
+   * within their room must keep them from ending, as long as the heap holds the state.
    */
   private boolean isFullForHandlers() {
     Limit now = limit();
@@ -204,7 +204,9 @@ public final class Capacity {
     if (now.journalsHaveOwnRoom()) {
       // Ended calls keep their least share in a full cluster, and that share holds journals, too.
       double ended = (double) state.ended().getAsLong() / now.bytes();
-      return ratio - borrowed - Math.min(ended, LEAST_OUTPUT_SHARE) >= 1;
+      // The heap is budgeted for a full state, so borrowed room cannot extend it any further.
+      return ratio - borrowed - Math.min(ended, LEAST_OUTPUT_SHARE) >= 1
+          || ratio >= MemoryBudget.FULL_FOR_CALLS;
     }
     return ratioWithoutRunningCalls(ratio) - borrowed >= 1 || ratio >= OVERFULL;
   }
@@ -249,17 +251,22 @@ public final class Capacity {
     all.put(node, memory);
     Map.Entry<String, MemoryBudget> smallest =
         Collections.min(all.entrySet(), Map.Entry.comparingByValue(byHeap));
-    long leastRoom =
-        all.values().stream().mapToLong(MemoryBudget::roomForState).min().orElseThrow();
-    long spareBytes = leastRoom - smallest.getValue().largestState();
+    long largestState = smallest.getValue().largestState();
+    boolean journalsHaveOwnRoom =
+        all.values().stream().allMatch(one -> one.roomForState() >= largestState);
+    long spareBytes =
+        all.values().stream()
+            .mapToLong(one -> one.roomForWorkflows(largestState))
+            .min()
+            .orElseThrow();
     return new Limit(
         published,
         names,
         smallest.getKey(),
         smallest.getValue(),
         smallestHeap,
-        spareBytes >= 0,
-        WorkflowRoom.of(smallest.getValue(), Math.max(0, spareBytes)));
+        journalsHaveOwnRoom,
+        WorkflowRoom.of(smallest.getValue(), spareBytes));
   }
 
   /**

@@ -29,7 +29,7 @@ record WorkflowRoom(long dataBytes, long ownBytes, long borrowableBytes) {
   /**
    * Returns the room in a cluster whose smallest heap has this budget.
    *
-   * @param spareBytes the heap that every member has left beside full data and full journals
+   * @param spareBytes the heap that every member has left for finished workflows
    */
   static WorkflowRoom of(MemoryBudget memory, long spareBytes) {
     long wanted = memory.finishedWorkflows();
@@ -66,8 +66,7 @@ record WorkflowRoom(long dataBytes, long ownBytes, long borrowableBytes) {
    * @param lasting how full the room for data is without running and ended calls
    */
   boolean isFullForHandlers(long finishedBytes, double lasting) {
-    return finishedBytes > FULL_FOR_HANDLERS * (ownBytes + borrowableBytes)
-        && lasting >= FULLEST_BY_HANDLERS;
+    return ratio(finishedBytes, lasting) > FULL_FOR_HANDLERS && lasting >= FULLEST_BY_HANDLERS;
   }
 
   private double share(long bytes) {

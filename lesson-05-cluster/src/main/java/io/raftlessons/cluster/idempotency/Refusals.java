@@ -16,8 +16,8 @@ public final class Refusals {
 
   public static final String WORKFLOWS_FULL =
       "the state of finished workflows fills its room, so no further workflow can start, and no"
-          + " handler that starts workflows. Try again when earlier workflows have expired. 'cluster"
-          + " doctor' names them, and says what an operator can do";
+          + " handler that overfills that room. Try again when earlier workflows have expired."
+          + " 'cluster doctor' names them, and says what an operator can do";
 
   public static final String CLUSTER_FULL =
       "the cluster is at least 100 % full, so this call was not done. Delete data, or restart the"

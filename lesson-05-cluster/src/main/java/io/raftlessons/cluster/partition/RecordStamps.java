@@ -32,7 +32,10 @@ record RecordStamps(
       ServiceCommand.Builder described =
           service.get().toBuilder().setOthers(machine.services().usageBeside(Place.of(partition)));
       capacity.describeTo(described);
-      if (described.hasInvoke() && machine.services().startsWorkflows(described.getInvoke())) {
+      if (described.hasInvoke()
+          && machine
+              .services()
+              .overfillsWorkflowRoom(described.getInvoke(), capacity::workflowRatio)) {
         described.getInvokeBuilder().setStartsWorkflows(true);
       }
       stored = ServiceCommands.encode(described.build());

@@ -26,7 +26,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CapacityTest {
   private static final long MIB = 1 << 20;
 
-  private static final MemoryBudget AUTOMATIC = MemoryBudget.automatic(1015 * MIB);
+  /** The largest automatic heap without the survivor space that the collector keeps empty. */
+  private static final MemoryBudget AUTOMATIC =
+      MemoryBudget.automatic(MemoryBudget.LARGEST_AUTOMATIC_HEAP - 9 * MIB);
 
   private long data = 100 * MIB;
   private long running;
@@ -123,9 +125,42 @@ class CapacityTest {
     finished = 40 * MIB;
     data = 97 * MIB;
     assertThat(stopsHandlers(capacity)).isFalse();
-    assertThat(roomOf(capacity).getRefuseWorkflowsOfHandlers()).isFalse();
     data += MIB;
     assertThat(stopsHandlers(capacity)).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0", "30", "45", "55", "70", "80"})
+  void handlersWaitToStartWorkflowsFromNinetyPercentOfAHeapWithASizeOn(int otherPercent) {
+    MemoryBudget sized = new MemoryBudget(256 * MIB);
+    Capacity capacity = clusterWith(sized);
+    data = sized.data() * otherPercent / 100;
+    finished = sized.data() * 89 / 100 - data;
+    assertThat(roomOf(capacity).getRefuseWorkflowsOfHandlers()).isFalse();
+    finished = sized.data() * 91 / 100 - data;
+    assertThat(roomOf(capacity).getRefuseWorkflowsOfHandlers()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {648, 800, 965, 1015, 1100, 1231})
+  void automaticHeapHoldsTheLargestStateWithFinishedWorkflowsTwice(long heap) {
+    MemoryBudget memory = MemoryBudget.automatic(heap * MIB);
+    Capacity capacity = clusterWith(memory);
+    finished = memory.finishedWorkflows();
+    running = memory.fullJournals();
+    data = 0;
+    while (!stopsHandlers(capacity)) {
+      data += MIB;
+    }
+    long beyondLargestState = data - MIB + finished - memory.fullState();
+    assertThat(memory.wholeSum() + 2 * beyondLargestState)
+        .isLessThanOrEqualTo(memory.maxHeapBytes());
+  }
+
+  @Test
+  void publishedMaximumIsOneThatVersion019TakesForAnAutomaticHeap() {
+    clusterWith(AUTOMATIC);
+    assertThat(group.value()).contains("\"node-3/max\":" + 1024 * MIB);
   }
 
   @Test

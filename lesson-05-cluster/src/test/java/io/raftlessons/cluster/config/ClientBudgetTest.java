@@ -15,6 +15,7 @@ class ClientBudgetTest {
     "1015, 0, false, 10000",
     "1015, 170, false, 10000",
     "1015, 170, true, 4586",
+    "1231, 170, true, 5508",
     "247, 0, false, 2890",
     "247, 0, true, 1309",
     "247, 93, false, 1311",
@@ -31,7 +32,7 @@ class ClientBudgetTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {247, 400, 648, 1015, 2048, 8192})
+  @ValueSource(longs = {247, 400, 648, 1015, 1231, 2048, 8192})
   void clientsAtAllTheirLimitsFitBesideAFullNode(long heap) {
     for (MemoryBudget memory :
         List.of(new MemoryBudget(heap * MIB), MemoryBudget.automatic(heap * MIB))) {

@@ -37,7 +37,15 @@ class MemoryBudgetTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"247, 247", "400, 256", "648, 256", "989, 384", "1024, 384", "2048, 2048"})
+  @CsvSource({
+    "247, 247",
+    "400, 256",
+    "648, 256",
+    "989, 384",
+    "1024, 384",
+    "1240, 384",
+    "2048, 2048"
+  })
   void automaticHeapHasAtLeastTheLimitsOfTheBaseHeap(long heap, long nominal) {
     assertThat(MemoryBudget.automatic(heap * MIB).heapBytes()).isEqualTo(nominal * MIB);
   }

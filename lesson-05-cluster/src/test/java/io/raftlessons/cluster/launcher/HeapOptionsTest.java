@@ -23,7 +23,7 @@ class HeapOptionsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"65536, 3, 1024, 256", "4096, 3, 905, 64", "1024, 1, 615, 16", "1024, 3, 256, 16"})
+  @CsvSource({"65536, 3, 1240, 256", "4096, 3, 905, 64", "1024, 1, 615, 16", "1024, 3, 256, 16"})
   void automaticHeapFollowsTheMemoryOfTheMachine(long memory, int nodes, int max, int initial) {
     assertThat(HeapOptions.of(DEFAULTS, memory << 20, nodes))
         .startsWith("-Xmx" + max + "m", "-Xms" + initial + "m")
@@ -52,7 +52,7 @@ class HeapOptionsTest {
     ClusterConfig config = config(Map.of("RAFT_HEAP", find(settings, "RAFT_HEAP(?:=|: )(\\w+)")));
     long memory = Long.parseLong(find(limits, "(?:mem_limit|limits: .memory): (\\d+)[mM]")) << 20;
     assertThat(NodeCommand.containerJvmOptions(config)).contains(AUTOMATIC);
-    assertThat(HeapOptions.of(config, memory, 1)).startsWith("-Xmx1024m");
+    assertThat(HeapOptions.of(config, memory, 1)).startsWith("-Xmx1240m");
   }
 
   private static String find(String file, String pattern) throws IOException {

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
 
 /** Decides whether a call creates an invocation, joins an existing one, or is refused. */
 final class CallAdmission {
@@ -109,7 +110,8 @@ final class CallAdmission {
     return planned.getCreated() ? refusal : planned;
   }
 
-  private boolean lacksRoomForWorkflows() {
+  /** Returns whether the finished workflows have reached their limit. */
+  boolean lacksRoomForWorkflows() {
     return !objects.admitsWorkflow() || invocations.room().getRefuseWorkflows();
   }
 
@@ -261,10 +263,18 @@ final class CallAdmission {
 
   /** See {@link ServiceMachine#acceptance}. */
   Acceptance acceptance(Invoke call) {
+    return inputs.acceptance(call.getId(), keyOf(call));
+  }
+
+  /** See {@link ServiceMachine#knowsKeyOf}. */
+  boolean knowsKeyOf(Invoke call) {
+    CallKey key = keyOf(call);
+    return key != null && table.find(key) != null;
+  }
+
+  private @Nullable CallKey keyOf(Invoke call) {
     ObjectId object = new ObjectId(call.getService(), call.getKey());
-    return inputs.acceptance(
-        call.getId(),
-        CallKey.of(object, call.getHandler(), call.getIdempotencyKey(), isWorkflow(call)));
+    return CallKey.of(object, call.getHandler(), call.getIdempotencyKey(), isWorkflow(call));
   }
 
   private ServiceReply tooLong(int inputBytes) {

@@ -313,9 +313,7 @@ final class Commands {
     }
     boolean isWorkflow = invocations.admission().isWorkflow(call);
     starters.called(
-        WorkflowStarters.name(caller.state().getService(), caller.state().getHandler()),
-        WorkflowStarters.name(call.getService(), call.getHandler()),
-        isWorkflow);
+        caller.state(), call, isWorkflow && invocations.admission().lacksRoomForWorkflows());
     if (planned.getCreated() && isWorkflow && invocations.room().getRefuseWorkflowsOfHandlers()) {
       throw RefusedCommandException.lacksRoom(Refusals.WORKFLOWS_FULL);
     }

@@ -79,7 +79,7 @@ public final class ServiceMachine {
    * @param rules the reference's or a student's
    */
   public ServiceMachine(Limits limits, SuspensionRules rules) {
-    this(limits, rules, new WorkflowStarters());
+    this(limits, rules, new WorkflowStarters(call -> false));
   }
 
   /** Creates a machine that reports the calls of its handlers to the starters of its node. */
@@ -343,6 +343,11 @@ public final class ServiceMachine {
     return invocations.admission().acceptance(call);
   }
 
+  /** Returns whether the idempotency key or the workflow of a call has an invocation here. */
+  boolean knowsKeyOf(Invoke call) {
+    return invocations.admission().knowsKeyOf(call);
+  }
+
   /** Returns the reply to a command that deletes state, and changes nothing. */
   public ServiceReply plan(ClearState command) {
     return controls.clear(command, id -> {});
@@ -401,6 +406,11 @@ public final class ServiceMachine {
   /** Returns the limit for the state of the finished workflows of all partitions, in bytes. */
   public long finishedLimit() {
     return newestLimits.forHeap(heap).maxFinishedBytes();
+  }
+
+  /** Returns the handlers of all partitions that have started workflows beyond their limit. */
+  public List<String> workflowStarters() {
+    return starters.names();
   }
 
   /** Returns how long a workflow that finishes keeps its state, unless its client wants more. */

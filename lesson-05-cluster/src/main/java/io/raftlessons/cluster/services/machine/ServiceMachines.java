@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.DoubleSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -42,7 +43,7 @@ public final class ServiceMachines {
   private final List<ServiceMachine> machines;
 
   private final ServiceMachine group;
-  private final WorkflowStarters starters = new WorkflowStarters();
+  private final WorkflowStarters starters = new WorkflowStarters(this::knowsKeyOf);
 
   /** What each machine needed after the last batch, by place. Other threads may read it. */
   private volatile List<Usage> usages = List.of();
@@ -50,6 +51,9 @@ public final class ServiceMachines {
   private volatile long heapBytes;
   private volatile long finishedBytes;
   private volatile boolean hasDeployments;
+
+  /** The part of their limit that the finished workflows took after the last batch. */
+  private volatile double finishedRatio;
 
   /** The number of idempotency keys after the last batch. Other threads may read it. */
   private volatile long keys;
@@ -150,6 +154,9 @@ public final class ServiceMachines {
     usages = all;
     heapBytes = sum;
     finishedBytes = machines.stream().mapToLong(ServiceMachine::finishedHeapBytes).sum();
+    finishedRatio =
+        (double) all.stream().mapToLong(Usage::getFinishedWorkflows).sum()
+            / machines.stream().mapToLong(ServiceMachine::finishedLimit).max().orElseThrow();
     hasDeployments = !at(Place.GROUP).directory().deployments().isEmpty();
     keys = machines.stream().mapToLong(machine -> machine.keys().size()).sum();
   }
@@ -179,9 +186,19 @@ public final class ServiceMachines {
     return finishedBytes;
   }
 
-  /** Returns whether the handler of a call is known to start workflows. Any thread may ask. */
-  public boolean startsWorkflows(Invoke call) {
-    return starters.contains(call.getService(), call.getHandler());
+  /**
+   * Returns whether the handler of a call is one of those that have overfilled the room for
+   * finished workflows. May be called on any thread.
+   *
+   * @param heapRatio returns how full the heap for finished workflows is
+   */
+  public boolean overfillsWorkflowRoom(Invoke call, DoubleSupplier heapRatio) {
+    return starters.contains(call.getService(), call.getHandler())
+        && Math.max(finishedRatio, heapRatio.getAsDouble()) >= WorkflowStarters.OVERFULL;
+  }
+
+  private boolean knowsKeyOf(Invoke call) {
+    return machines.stream().anyMatch(machine -> machine.knowsKeyOf(call));
   }
 
   /** Returns the estimated heap of all machines in bytes. May be called on any thread. */

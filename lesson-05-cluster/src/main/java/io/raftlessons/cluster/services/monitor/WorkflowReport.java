@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.services.monitor;
 
 import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Maps;
 import io.raftlessons.cluster.services.machine.ServiceMachine;
 import io.raftlessons.cluster.text.DurationText;
 import java.time.Duration;
@@ -16,10 +17,14 @@ import java.util.TreeMap;
  * @param bytesByService the part of each workflow service that has any
  * @param retentions the retention of each of these services
  * @param limitBytes the total size from which clients can start no workflow
+ * @param starters the handlers that have started workflows beyond that limit
  */
 public record WorkflowReport(
-    Map<String, Long> bytesByService, Map<String, Duration> retentions, long limitBytes) {
-  public static final WorkflowReport EMPTY = new WorkflowReport(Map.of(), Map.of(), 0);
+    Map<String, Long> bytesByService,
+    Map<String, Duration> retentions,
+    long limitBytes,
+    List<String> starters) {
+  public static final WorkflowReport EMPTY = new WorkflowReport(Map.of(), Map.of(), 0, List.of());
 
   /**
    * Adds up all partitions. The cost does not depend on the number of workflows.
@@ -45,7 +50,11 @@ public record WorkflowReport(
     if (used > 0 && used < heapRatio * limit) {
       limit = (long) (used / heapRatio);
     }
-    return new WorkflowReport(ImmutableMap.copyOf(sums), ImmutableMap.copyOf(retentions), limit);
+    return new WorkflowReport(
+        ImmutableMap.copyOf(sums),
+        ImmutableMap.copyOf(retentions),
+        limit,
+        machines.get(0).workflowStarters());
   }
 
   /** Returns how full the room is. From 1 on, new workflows of clients are refused. */
@@ -69,9 +78,18 @@ public record WorkflowReport(
     return Optional.of(
         String.format(
             Locale.ROOT,
-            "the room for the state of finished workflows is at least %d %% full. At its limit of %d MiB, new workflows and new calls of the handlers that start them get status 429 until earlier ones expire. The most room is held by %s. Let later runs clear large values before they end, or give them a shorter 'workflowRetention' in the SDK. To get room at once, delete state that you no longer need with 'cluster services state SERVICE KEY --clear', or restart all nodes, one at a time, with a larger 'heap'",
+            "the room for the state of finished workflows is at least %d %% full. At its limit of %d MiB, new workflows get status 429 until earlier ones expire.%s The most room is held by %s. Let later runs clear large values before they end, or give them a shorter 'workflowRetention' in the SDK. To get room at once, delete state that you no longer need with 'cluster services state SERVICE KEY --clear', or restart all nodes, one at a time, with a larger 'heap'. If the heap has a size or the machine is small, less other data also leaves more room",
             percent,
             limitBytes >> 20,
+            describeStarters(),
             LargestHolders.names(holders)));
+  }
+
+  private String describeStarters() {
+    return starters.isEmpty()
+        ? ""
+        : " From 110 % on, so do new calls of "
+            + LargestHolders.names(Maps.toMap(starters, handler -> 1L))
+            + ", which have started workflows beyond the limit.";
   }
 }

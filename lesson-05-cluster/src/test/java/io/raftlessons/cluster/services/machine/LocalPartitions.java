@@ -150,7 +150,7 @@ public final class LocalPartitions {
     machines.measure();
     if (!place.isGroup()) {
       command.setOthers(machines.usageBeside(place)).setFull(isFull || command.getFull());
-      if (command.hasInvoke() && machines.startsWorkflows(command.getInvoke())) {
+      if (command.hasInvoke() && machines.overfillsWorkflowRoom(command.getInvoke(), () -> 0)) {
         command.getInvokeBuilder().setStartsWorkflows(true);
       }
     }

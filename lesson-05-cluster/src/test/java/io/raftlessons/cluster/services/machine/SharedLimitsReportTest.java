@@ -107,7 +107,16 @@ class SharedLimitsReportTest {
   void fewFinishedWorkflowsAreAProblemIfOtherDataLeavesThemLittleHeap() {
     store("Signup", "run", 10);
     workflowRatio = 0.92;
-    assertThat(laterProblems()).contains("at least 90 % full", "held by Signup (retention 10m).");
+    assertThat(laterProblems())
+        .contains("at least 90 % full", "held by Signup (retention 10m).", "less other data");
+  }
+
+  @Test
+  void handlersThatStartWorkflowsBeyondTheLimitAreNamed() {
+    store("Signup", "run", 70);
+    cluster.room.setRefuseWorkflows(true);
+    cluster.says(cluster.call("Greeter/relay", ""), call(1, "Signup/anna/run"));
+    assertThat(laterProblems()).contains("From 110 % on, so do new calls of Greeter/relay,");
   }
 
   @Test
