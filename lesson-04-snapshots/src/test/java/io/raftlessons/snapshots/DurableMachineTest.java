@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -268,7 +269,7 @@ class DurableMachineTest {
     startWithThreeCommands("s1");
     group.kill("s1");
     Checkpoint stored = database("s1").stored;
-    String refusal = format.formatted(stored.index(), stored.term());
+    String refusal = String.format(Locale.ROOT, format, stored.index(), stored.term());
     Stores stores = group.stores("s1");
     stores.stable.save(stores.stable.load().toBuilder().setRefused(refusal).build());
     assertThatIOException().isThrownBy(() -> restart("s1")).withMessage(refusal);
