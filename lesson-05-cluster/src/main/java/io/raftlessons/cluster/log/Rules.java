@@ -120,6 +120,9 @@ public final class Rules {
 
     /** The id of a call whose output was evicted stays known until that output would expire. */
     REMEMBERS_EVICTED_IDS(Mark.FOURTH_LIMITS),
+
+    /** A call stores the kind of its last error beside the text. */
+    STORES_ERROR_KIND(RuleLevel.V0_20),
     ;
 
     private final RuleLevel first;

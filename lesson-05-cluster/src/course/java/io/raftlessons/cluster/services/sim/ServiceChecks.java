@@ -3,9 +3,11 @@ package io.raftlessons.cluster.services.sim;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftlessons.cluster.group.Place;
+import io.raftlessons.cluster.services.machine.ErrorKinds;
 import io.raftlessons.cluster.services.machine.Invocation;
 import io.raftlessons.cluster.services.machine.ServiceMachine;
 import io.raftlessons.cluster.services.machine.wire.InvocationState;
+import io.raftlessons.cluster.services.machine.wire.InvocationState.ErrorKind;
 import io.raftlessons.cluster.services.protocol.Frame;
 import io.raftlessons.cluster.services.protocol.FrameDecoder;
 import io.raftlessons.cluster.services.protocol.MessageType;
@@ -130,7 +132,7 @@ final class ServiceChecks {
       reach.count("full: reserve is too small");
     }
     if (state.getFailures() > before.getFailures()
-        && state.getLastError().contains("the state of all objects")) {
+        && ErrorKinds.of(state) == ErrorKind.OBJECT_STATE_FULL) {
       reach.count("full: handler waits for room for state");
     }
     if (before.getMissing() > 0

@@ -874,12 +874,18 @@ final class Attempt {
     explainedPostponedSlots = true;
     waitHint.cancel();
     number = numbers.getAsLong();
-    describe(PostponedSlots.WAITS);
+    ServiceCommand.Builder wait = failed(PostponedSlots.WAITS, true, 0);
+    wait.getAttemptFailedBuilder().setSlotsPostponed(true);
+    describe(wait);
   }
 
   private void describe(String problem) {
+    describe(failed(problem, true, 0));
+  }
+
+  private void describe(ServiceCommand.Builder wait) {
     append
-        .apply(failed(problem, true, 0))
+        .apply(wait)
         .whenComplete(
             (reply, refusal) -> {
               if (refusal != null) {

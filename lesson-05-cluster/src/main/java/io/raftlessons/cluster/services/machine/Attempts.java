@@ -8,6 +8,7 @@ import io.raftlessons.cluster.services.CallLimit;
 import io.raftlessons.cluster.services.machine.Allowance.Use;
 import io.raftlessons.cluster.services.machine.RefusedCommandException.Lack;
 import io.raftlessons.cluster.services.machine.wire.InvocationState;
+import io.raftlessons.cluster.services.machine.wire.InvocationState.ErrorKind;
 import io.raftlessons.cluster.services.protocol.Frame;
 import io.raftlessons.cluster.services.protocol.FrameDecoder;
 import io.raftlessons.cluster.services.protocol.MessageType;
@@ -165,7 +166,8 @@ final class Attempts {
     }
     Invocation invocation = invocations.running(failure.getId());
     if (failure.getWaiting()) {
-      table.put(invocation.with(state -> state.setLastError(failure.getReason())));
+      ErrorKind kind = failure.getSlotsPostponed() ? ErrorKind.SLOTS_POSTPONED : ErrorKind.OTHER;
+      table.put(invocations.withError(invocation, failure.getReason(), kind));
     } else if (failure.getCode() != 0) {
       // The invoker sets a code only for a message that is too long.
       limits.reportEnd(invocation, CallLimit.MESSAGE_BYTES, failure.getReason());
@@ -265,7 +267,7 @@ final class Attempts {
       // The service's retry policy does not apply, because it could pause or kill a healthy call.
       int failures = invocation.state().getFailures() + 1;
       long delay = RetryDelays.afterFailures(RetryPolicy.getDefaultInstance(), failures);
-      invocations.retry(exempt(invocation), reason, delay);
+      invocations.retry(exempt(invocation), reason, refused.kind(), delay);
       if (refused.lack() == Lack.ROOM_IN_JOURNALS) {
         invocations.tickets().queueForRoom(invocation);
       }
@@ -297,7 +299,7 @@ final class Attempts {
     String shortened = error.substring(0, Math.min(error.length(), MAX_ERROR_LENGTH));
     if (delay.isPresent() && invocations.rules().has(Rule.EXEMPTS_FAILURES_FROM_POLICY)) {
       // The SDK counts these attempts, and turns the last failure into the result of the step.
-      invocations.retry(exempt(invocation), shortened, delay.get());
+      invocations.retry(exempt(invocation), shortened, ErrorKind.OTHER, delay.get());
       return;
     }
     boolean last = RetryDelays.isLast(policy, failures);
@@ -307,6 +309,7 @@ final class Attempts {
       invocations.retry(
           invocation,
           shortened,
+          ErrorKind.OTHER,
           last && invocations.rules().has(Rule.PAUSES_AFTER_LAST_ATTEMPT)
               ? Invocation.PAUSED
               : delay.orElse(RetryDelays.afterFailures(policy, failures)));

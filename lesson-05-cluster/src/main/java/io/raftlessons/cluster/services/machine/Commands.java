@@ -115,7 +115,8 @@ final class Commands {
     Journal journal = invocation.journal();
     if (frame.type() == MessageType.OUTPUT && journal.last(MessageType.OUTPUT) == null) {
       if (invocation.state().getSend() && !table.mayPin()) {
-        throw RefusedCommandException.lacksRoom(CallAdmission.PINNED_FULL);
+        throw RefusedCommandException.lacksRoom(
+            SharedLimit.SEND_OUTPUTS, CallAdmission.PINNED_FULL);
       }
       return; // The invocation is about to end, and that makes room.
     }
@@ -309,13 +310,14 @@ final class Commands {
       throw RefusedCommandException.retriable(planned.getText()); // It may be registered later.
     }
     if (planned.getCreated() && invocations.admission().lacksRoomForKey(call)) {
-      throw RefusedCommandException.lacksRoom(Refusals.KEYS_FULL);
+      throw RefusedCommandException.lacksRoom(SharedLimit.IDEMPOTENCY_KEYS, Refusals.KEYS_FULL);
     }
     boolean isWorkflow = invocations.admission().isWorkflow(call);
     starters.called(
         caller.state(), call, isWorkflow && invocations.admission().lacksRoomForWorkflows());
     if (planned.getCreated() && isWorkflow && invocations.room().getRefuseWorkflowsOfHandlers()) {
-      throw RefusedCommandException.lacksRoom(Refusals.WORKFLOWS_FULL);
+      throw RefusedCommandException.lacksRoom(
+          SharedLimit.FINISHED_WORKFLOWS, Refusals.WORKFLOWS_FULL);
     }
     Waiter idWaiter = Waits.waiter(caller.id(), idCompletion, MessageType.CALL_INVOCATION_ID);
     storeAndSend(caller, command, message.setCall(call).setIdWaiter(idWaiter));

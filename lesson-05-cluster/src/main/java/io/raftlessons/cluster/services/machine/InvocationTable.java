@@ -284,7 +284,7 @@ final class InvocationTable {
                 .build();
     String error = Notifications.result(invocation.getOutput()).getFailure().getMessage();
     return new Invocation(
-        state.toBuilder().setLastError(error).build(),
+        state.toBuilder().setLastError(error).clearErrorKind().build(),
         past == null ? Journal.EMPTY : past.journal());
   }
 

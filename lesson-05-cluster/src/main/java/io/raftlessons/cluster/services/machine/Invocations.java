@@ -12,6 +12,7 @@ import io.raftlessons.cluster.services.machine.Allowance.Use;
 import io.raftlessons.cluster.services.machine.Timers.Timer;
 import io.raftlessons.cluster.services.machine.wire.EndedInvocation;
 import io.raftlessons.cluster.services.machine.wire.InvocationState;
+import io.raftlessons.cluster.services.machine.wire.InvocationState.ErrorKind;
 import io.raftlessons.cluster.services.machine.wire.InvocationState.Status;
 import io.raftlessons.cluster.services.machine.wire.Message;
 import io.raftlessons.cluster.services.machine.wire.Waiter;
@@ -313,7 +314,12 @@ final class Invocations {
     Invocation changed =
         invocation.with(
             state ->
-                state.setLastProgress(time).setFailures(0).clearExemptFailures().clearLastError());
+                state
+                    .setLastProgress(time)
+                    .setFailures(0)
+                    .clearExemptFailures()
+                    .clearLastError()
+                    .clearErrorKind());
     table.put(changed);
     return changed;
   }
@@ -417,20 +423,24 @@ final class Invocations {
    *
    * @param wantedMillis the delay; {@link Invocation#PAUSED} if an operator must end it
    */
-  void retry(Invocation invocation, String error, long wantedMillis) {
+  void retry(Invocation invocation, String error, ErrorKind kind, long wantedMillis) {
     long delayMillis = invocation.state().getPendingCancel() > 0 ? 0 : wantedMillis;
     boolean outOfAttempts =
         delayMillis == Invocation.PAUSED && rules().has(Rule.MARKS_OUT_OF_ATTEMPTS);
     stop(
-        invocation.with(
-            state ->
-                state
-                    .setFailures(state.getFailures() + 1)
-                    .setLastError(error)
-                    .setOutOfAttempts(outOfAttempts)),
+        withError(invocation, error, kind)
+            .with(
+                state ->
+                    state.setFailures(state.getFailures() + 1).setOutOfAttempts(outOfAttempts)),
         delayMillis == Invocation.PAUSED
             ? delayMillis
             : quorumTime() + Math.max(1, Math.min(delayMillis, LONGEST_DELAY_MILLIS)));
+  }
+
+  /** Returns an invocation with another last error. */
+  Invocation withError(Invocation invocation, String error, ErrorKind kind) {
+    ErrorKind stored = rules().has(Rule.STORES_ERROR_KIND) ? kind : ErrorKind.UNRECORDED;
+    return invocation.with(state -> state.setLastError(error).setErrorKind(stored));
   }
 
   /** Lets an invocation that waits for its next attempt begin that attempt at once. */

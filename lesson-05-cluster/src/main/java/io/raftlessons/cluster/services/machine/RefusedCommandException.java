@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.services.machine;
 
 import io.raftlessons.cluster.services.CallLimit;
+import io.raftlessons.cluster.services.machine.wire.InvocationState.ErrorKind;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -25,14 +26,17 @@ final class RefusedCommandException extends Exception {
   /** The limit that ends the invocation; null if the command is refused for another reason. */
   private final @Nullable CallLimit limit;
 
+  private final ErrorKind kind;
+
   private RefusedCommandException(int terminalCode, Lack lack, String message) {
-    this(terminalCode, lack, message, null);
+    this(terminalCode, lack, message, null, ErrorKind.OTHER);
   }
 
   private RefusedCommandException(
-      int terminalCode, Lack lack, String message, @Nullable CallLimit limit) {
+      int terminalCode, Lack lack, String message, @Nullable CallLimit limit, ErrorKind kind) {
     super(message);
     this.limit = limit;
+    this.kind = kind;
     this.lack = lack;
     this.terminalCode = terminalCode;
   }
@@ -43,8 +47,8 @@ final class RefusedCommandException extends Exception {
   }
 
   /** Returns an exception after which the call is retried until there is room. */
-  static RefusedCommandException lacksRoom(String message) {
-    return new RefusedCommandException(0, Lack.ROOM, message);
+  static RefusedCommandException lacksRoom(SharedLimit full, String message) {
+    return new RefusedCommandException(0, Lack.ROOM, message, null, full.errorKind());
   }
 
   /** Returns an exception after which the call is retried until the journals have room. */
@@ -59,11 +63,15 @@ final class RefusedCommandException extends Exception {
 
   /** Returns an exception that ends the invocation with an error because of a limit. */
   static RefusedCommandException over(CallLimit limit, int code, String message) {
-    return new RefusedCommandException(code, Lack.NOTHING, message, limit);
+    return new RefusedCommandException(code, Lack.NOTHING, message, limit, ErrorKind.OTHER);
   }
 
   Optional<CallLimit> limit() {
     return Optional.ofNullable(limit);
+  }
+
+  ErrorKind kind() {
+    return kind;
   }
 
   Lack lack() {

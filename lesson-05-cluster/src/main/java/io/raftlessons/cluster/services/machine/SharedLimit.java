@@ -1,6 +1,6 @@
 package io.raftlessons.cluster.services.machine;
 
-import io.raftlessons.cluster.idempotency.Refusals;
+import io.raftlessons.cluster.services.machine.wire.InvocationState.ErrorKind;
 import io.raftlessons.cluster.services.machine.wire.InvocationState.Status;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -11,44 +11,42 @@ import java.util.stream.Stream;
  */
 public enum SharedLimit {
   OBJECT_STATE(
-      VirtualObjects.STATE_FULL,
+      ErrorKind.OBJECT_STATE_FULL,
       "the state of all objects",
       "Delete state that you no longer need"),
-  DATA(
-      VirtualObjects.CLUSTER_FULL,
-      "the data of the cluster",
-      "Delete data that you no longer need"),
-  IDEMPOTENCY_KEYS(Refusals.KEYS_FULL, "idempotency keys", "Wait until keys expire"),
+  DATA(ErrorKind.DATA_FULL, "the data of the cluster", "Delete data that you no longer need"),
+  IDEMPOTENCY_KEYS(ErrorKind.KEYS_FULL, "idempotency keys", "Wait until keys expire"),
   FINISHED_WORKFLOWS(
-      Refusals.WORKFLOWS_FULL,
+      ErrorKind.WORKFLOWS_FULL,
       "the state of finished workflows",
       "Wait until workflows expire, or delete state that you no longer need"),
   SEND_OUTPUTS(
-      CallAdmission.PINNED_FULL,
+      ErrorKind.SEND_OUTPUTS_FULL,
       "the outputs of the last minute's /send calls",
       "Send fewer calls with large outputs");
 
-  /** The beginning of the error that a refused call stores. No other field names the limit. */
-  private final String error;
-
+  private final ErrorKind errorKind;
   private final String subject;
   private final String remedy;
 
-  SharedLimit(String error, String subject, String remedy) {
-    this.error = error;
+  SharedLimit(ErrorKind errorKind, String subject, String remedy) {
+    this.errorKind = errorKind;
     this.subject = subject;
     this.remedy = remedy;
   }
 
   /** Returns the limit at which a call waits; empty if no such limit has ended its last attempt. */
   public static Optional<SharedLimit> blocking(Invocation call) {
-    // The cluster's refusals are exempt from the retry policy, unlike an error that a handler
-    // throws.
-    if (call.state().getExemptFailures() == 0 || call.status() != Status.READY) {
+    if (call.status() != Status.READY) {
       return Optional.empty();
     }
-    String lastError = call.state().getLastError();
-    return Stream.of(values()).filter(limit -> lastError.startsWith(limit.error)).findFirst();
+    ErrorKind kind = ErrorKinds.of(call.state());
+    return Stream.of(values()).filter(limit -> limit.errorKind == kind).findFirst();
+  }
+
+  /** Returns the kind of the error that a call stores when this limit refuses it. */
+  ErrorKind errorKind() {
+    return errorKind;
   }
 
   /** Returns the words that complete "the limit for ...". */

@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Stores the states of virtual objects and workflows, except empty states. */
 final class VirtualObjects {
-  static final String STATE_FULL = "the state of all objects would be larger than";
   static final String CLUSTER_FULL =
       "the cluster is full; delete data, and this call continues, or kill it";
 
@@ -87,7 +86,7 @@ final class VirtualObjects {
   /** Checks that the cluster was not full when the leader appended the current command. */
   void requireNotFull() throws RefusedCommandException {
     if (full) {
-      throw RefusedCommandException.lacksRoom(CLUSTER_FULL);
+      throw RefusedCommandException.lacksRoom(SharedLimit.DATA, CLUSTER_FULL);
     }
   }
 
@@ -111,10 +110,10 @@ final class VirtualObjects {
     }
     if (growth > 0 && live.total() + growth > maxWeight) {
       throw RefusedCommandException.lacksRoom(
+          SharedLimit.OBJECT_STATE,
           String.format(
               Locale.ROOT,
-              "%s %d bytes; clear state that is no longer needed, and this call continues, or kill it",
-              STATE_FULL,
+              "the state of all objects would be larger than %d bytes; clear state that is no longer needed, and this call continues, or kill it",
               limits.maxStateBytes()));
     }
     put(id, changed);

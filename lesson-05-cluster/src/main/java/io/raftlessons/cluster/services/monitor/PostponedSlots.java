@@ -19,7 +19,7 @@ public final class PostponedSlots {
   /** How long a call must have waited for such slots before the node reports them. */
   public static final Duration LONG_WAIT = Duration.ofSeconds(30);
 
-  /** The last error of a waiting call. It tells all nodes that the service is not at fault. */
+  /** The last error of a call that waits for such slots. */
   public static final String WAITS =
       "waits for a slot, because calls with unfinished closures hold all slots of its deployment";
 

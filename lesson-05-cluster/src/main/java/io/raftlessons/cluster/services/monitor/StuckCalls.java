@@ -2,9 +2,11 @@ package io.raftlessons.cluster.services.monitor;
 
 import com.google.common.collect.Multiset;
 import com.google.common.collect.TreeMultiset;
+import io.raftlessons.cluster.services.machine.ErrorKinds;
 import io.raftlessons.cluster.services.machine.Invocation;
 import io.raftlessons.cluster.services.machine.SharedLimit;
 import io.raftlessons.cluster.services.machine.wire.InvocationState;
+import io.raftlessons.cluster.services.machine.wire.InvocationState.ErrorKind;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -66,7 +68,7 @@ final class StuckCalls {
     if (call.getFailures() == 0 || call.getStatus() != InvocationState.Status.READY) {
       return false;
     }
-    if (call.getLastError().equals(PostponedSlots.WAITS)) {
+    if (ErrorKinds.of(call) == ErrorKind.SLOTS_POSTPONED) {
       return false;
     }
     return call.getFailures() >= MANY_FAILURES

@@ -320,6 +320,7 @@ class AbandonedClosureTest {
     test.pass(ofSeconds(2));
     assertThat(problem().orElseThrow()).contains("calls of Greeter/greet hold all slots");
     assertThat(test.status(waiting).getLastError()).isEqualTo(PostponedSlots.WAITS);
+    assertThat(test.lastFailure.getSlotsPostponed()).isTrue();
 
     test.kill(waiting);
     test.pass(ofSeconds(1));

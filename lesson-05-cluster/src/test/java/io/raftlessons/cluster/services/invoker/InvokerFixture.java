@@ -20,6 +20,7 @@ import io.raftlessons.cluster.services.machine.wire.InvocationState;
 import io.raftlessons.cluster.services.protocol.MessageType;
 import io.raftlessons.cluster.services.protocol.wire.Failure;
 import io.raftlessons.cluster.services.protocol.wire.OutputCommand;
+import io.raftlessons.cluster.services.wire.AttemptFailed;
 import io.raftlessons.cluster.services.wire.Deployment;
 import io.raftlessons.cluster.services.wire.Handler;
 import io.raftlessons.cluster.services.wire.Invoke;
@@ -68,6 +69,9 @@ final class InvokerFixture implements Leadership {
 
   /** How often the invoker has asked the leader to send the commit index. */
   int commitIndexSent;
+
+  /** The last failure or wait that the machine has applied. */
+  AttemptFailed lastFailure = AttemptFailed.getDefaultInstance();
 
   private final ServiceMachine machine =
       new ServiceMachine(Limits.defaults(), new ReferenceSuspensionRules());
@@ -240,6 +244,9 @@ final class InvokerFixture implements Leadership {
   }
 
   private ServiceReply apply(ServiceCommand command) {
+    if (command.hasAttemptFailed()) {
+      lastFailure = command.getAttemptFailed();
+    }
     ServiceReply reply = machine.apply(command, millis());
     List<ServiceEvent> events = machine.takeEvents();
     invoker.accept(events, events.stream().anyMatch(ServiceEvent.Ended.class::isInstance));

@@ -6,6 +6,7 @@ import static io.raftlessons.cluster.services.machine.ServiceMessages.sleep;
 import static io.raftlessons.cluster.services.machine.ServiceMessages.suspension;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlessons.cluster.log.RuleLevel;
 import io.raftlessons.cluster.router.VirtualLoop;
 import io.raftlessons.cluster.services.monitor.CallMonitor;
 import io.raftlessons.cluster.services.monitor.CallReport.Counts;
@@ -257,12 +258,22 @@ class CallMonitorTest {
   @Test
   void callThatWaitsForPostponedAttemptsDoesNotBlameItsServiceUntilItFailsAgain() {
     String id = attempt(fail(replica.call("Greeter/greet"), 5));
-    replica.describeWait(id, PostponedSlots.WAITS);
+    replica.waitForPostponedSlots(id, PostponedSlots.WAITS);
     replica.time += 60_000;
     assertThat(problems()).isEmpty();
 
     replica.fail(id, "connection refused");
     assertThat(problems()).singleElement().asString().contains("keep failing");
+  }
+
+  @Test
+  void waitForPostponedAttemptsIsRecognizedWhateverItsWordsFromRuleLevel020On() {
+    RuleLevel.V0_20.writeTo(replica.room.setRetention(600_000));
+    String id = attempt(fail(replica.call("Greeter/greet"), 5));
+    assertThat(problems()).singleElement().asString().contains("keep failing");
+
+    replica.waitForPostponedSlots(id, "any other words");
+    assertThat(problems()).isEmpty();
   }
 
   @Test

@@ -243,9 +243,10 @@ final class Replica {
     return report(id, AttemptFailed.newBuilder().setReason(reason));
   }
 
-  /** Sets the last error of a call without counting a failure. */
-  ServiceReply describeWait(String id, String reason) {
-    return report(id, AttemptFailed.newBuilder().setReason(reason).setWaiting(true));
+  /** Reports that a call waits for the slots of postponed attempts. This counts no failure. */
+  ServiceReply waitForPostponedSlots(String id, String reason) {
+    return report(
+        id, AttemptFailed.newBuilder().setReason(reason).setWaiting(true).setSlotsPostponed(true));
   }
 
   private ServiceReply report(String id, AttemptFailed.Builder failure) {

@@ -8,11 +8,16 @@ import static io.raftlessons.cluster.services.machine.ServiceMessages.setState;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.cluster.group.Place;
+import io.raftlessons.cluster.idempotency.Refusals;
 import io.raftlessons.cluster.log.RuleLevel;
 import io.raftlessons.cluster.router.VirtualLoop;
+import io.raftlessons.cluster.services.machine.wire.InvocationState.ErrorKind;
 import io.raftlessons.cluster.services.monitor.CallMonitor;
 import io.raftlessons.cluster.services.monitor.CallReport;
 import io.raftlessons.cluster.services.monitor.StateReport;
+import io.raftlessons.cluster.services.protocol.Frame;
+import io.raftlessons.cluster.services.protocol.MessageType;
+import io.raftlessons.cluster.services.protocol.wire.Error;
 import io.raftlessons.cluster.services.wire.ClearState;
 import io.raftlessons.cluster.services.wire.Due;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
@@ -20,6 +25,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Fills the room that all services share, and reads what the monitor tells operators. */
 class SharedLimitsReportTest {
@@ -127,8 +134,10 @@ class SharedLimitsReportTest {
         .isEqualTo("the state of finished workflows");
   }
 
-  @Test
-  void callThatWouldFillTheClusterWithWorkflowsIsBlockedAndNotFailing() {
+  @ParameterizedTest
+  @EnumSource(names = {"V0_17", "V0_20"})
+  void callThatWouldFillTheClusterWithWorkflowsIsBlockedAndNotFailing(RuleLevel level) {
+    level.writeTo(cluster.room);
     cluster.room.setRefuseWorkflowsOfHandlers(true);
     cluster.says(cluster.call("Greeter/relay", ""), call(1, "Signup/anna/run"));
     assertBlocked("Greeter/relay", "the state of finished workflows");
@@ -178,21 +187,27 @@ class SharedLimitsReportTest {
         .isEqualTo("the journals and outputs of calls");
   }
 
-  @Test
-  void callsAtTheLimitForStateAreBlockedAndNotFailing() {
+  @ParameterizedTest
+  @EnumSource(names = {"V0_17", "V0_20"})
+  void callsAtTheLimitForStateAreBlockedAndNotFailing(RuleLevel level) {
+    level.writeTo(cluster.room);
     store("Counter", "add", 130);
     assertBlocked("Counter/add", "the state of all objects");
   }
 
-  @Test
-  void callInAFullClusterIsBlockedAndNotFailing() {
+  @ParameterizedTest
+  @EnumSource(names = {"V0_17", "V0_20"})
+  void callInAFullClusterIsBlockedAndNotFailing(RuleLevel level) {
+    level.writeTo(cluster.room);
     cluster.isFull = true;
     store("Counter", "add", 1);
     assertBlocked("Counter/add", "the data of the cluster");
   }
 
-  @Test
-  void callAtTheLimitForKeysIsBlockedAndNotFailing() {
+  @ParameterizedTest
+  @EnumSource(names = {"V0_17", "V0_20"})
+  void callAtTheLimitForKeysIsBlockedAndNotFailing(RuleLevel level) {
+    level.writeTo(cluster.room);
     cluster.room.setRefuseKeysOfHandlers(true);
     cluster.says(cluster.call("Greeter/relay", ""), call(1, "Signup/anna/run"));
     assertBlocked("Greeter/relay", "idempotency keys");
@@ -206,8 +221,31 @@ class SharedLimitsReportTest {
     assertThat(scan().handlers()).noneMatch(counts -> counts.failing() > 0);
   }
 
+  /** A node of version 0.19 applies these records too, and must reach the same state. */
   @Test
-  void handlerThatThrowsTheTextOfALimitIsFailing() {
+  void recordsOfRuleLevel017StoreNoKindOfError() {
+    RuleLevel.V0_17.writeTo(cluster.room);
+    cluster.isFull = true;
+    store("Counter", "add", 1);
+    assertThat(cluster.running())
+        .singleElement()
+        .satisfies(call -> assertThat(call.state().getLastError()).isNotEmpty())
+        .satisfies(call -> assertThat(call.state().getErrorKind()).isEqualTo(ErrorKind.UNRECORDED));
+  }
+
+  /** A step that calls another cluster may pass on that cluster's refusal. */
+  @Test
+  void stepWithARetryPolicyThatThrowsTheTextOfALimitIsFailing() {
+    Error.Builder error =
+        Error.newBuilder().setCode(500).setMessage(Refusals.KEYS_FULL).setNextRetryDelay(1_000);
+    cluster.says(cluster.call("Greeter/greet", ""), Frame.of(MessageType.ERROR, error.build()));
+    assertThat(laterProblems()).contains("keep failing").doesNotContain("limit");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"V0_17", "V0_20"})
+  void handlerThatThrowsTheTextOfALimitIsFailing(RuleLevel level) {
+    level.writeTo(cluster.room);
     cluster.says(cluster.call("Greeter/greet", ""), error(VirtualObjects.CLUSTER_FULL));
     assertThat(laterProblems()).contains("keep failing").doesNotContain("limit");
   }
