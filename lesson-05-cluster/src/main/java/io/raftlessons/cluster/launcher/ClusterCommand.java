@@ -24,6 +24,9 @@ import picocli.CommandLine.Model.CommandSpec;
  * usage.
  */
 public final class ClusterCommand {
+  /** Precedes the reason of a failure. {@link UpCommand} looks for it in its launcher's output. */
+  static final String ERROR_PREFIX = "error: ";
+
   private ClusterCommand() {}
 
   /**
@@ -155,7 +158,7 @@ public final class ClusterCommand {
 
   private static int usage(CommandLine.ParameterException e, String[] args) {
     CommandLine command = e.getCommandLine();
-    command.getErr().println(TerminalText.line("error: " + Reasons.of(e)));
+    command.getErr().println(TerminalText.line(ERROR_PREFIX + Reasons.of(e)));
     command.getErr().println("see '" + command.getCommandSpec().qualifiedName() + " --help'");
     return CommandLine.ExitCode.USAGE;
   }
@@ -165,12 +168,12 @@ public final class ClusterCommand {
     if (e instanceof CommandException
         || e instanceof ControlException
         || e instanceof ConfigException) {
-      command.getErr().println("error: " + Reasons.of(e));
+      command.getErr().println(ERROR_PREFIX + Reasons.of(e));
       return CommandLine.ExitCode.SOFTWARE;
     }
     Throwable cause = e instanceof UncheckedIOException ? e.getCause() : e;
     if (cause instanceof IOException failure) {
-      command.getErr().println("error: " + LocalFiles.reason(failure));
+      command.getErr().println(ERROR_PREFIX + LocalFiles.reason(failure));
       return CommandLine.ExitCode.SOFTWARE;
     }
     throw e;

@@ -26,6 +26,9 @@ import org.slf4j.LoggerFactory;
  * standard input is closed, so it ends at the latest when its launcher dies. Thread-safe.
  */
 final class LocalNode {
+  /** The {@link #endReason} of a process that was asked to stop, until something else ends it. */
+  private static final String STOPPED = "stopped";
+
   private static final int MAX_LINE_CHARS = 8192;
   private static final int LAST_LINES = 20;
 
@@ -308,7 +311,7 @@ final class LocalNode {
    * @param command {@link NodeMain#STOP} or {@link NodeMain#STOP_WITH_ALL}
    */
   String stop(String command, Duration timeout) {
-    Process current = noteExitReason("stopped");
+    Process current = noteExitReason(STOPPED);
     writeTo(current, command);
     boolean stopped =
         current
@@ -328,7 +331,7 @@ final class LocalNode {
       current.destroyForcibly();
       write("launcher: " + name() + " " + late);
       current.onExit().join();
-    } else if (current.exitValue() != 0 && endReason.equals("stopped")) {
+    } else if (current.exitValue() != 0 && endReason.equals(STOPPED)) {
       noteEnd(
           current,
           String.format(
@@ -338,7 +341,7 @@ final class LocalNode {
               number));
     }
     String reason = endReason;
-    return reason.isEmpty() ? "stopped" : reason; // Another command may have started it again.
+    return reason.isEmpty() ? STOPPED : reason; // Another command may have started it again.
   }
 
   /** Kills the node with SIGKILL, also while another command waits for it to stop. */

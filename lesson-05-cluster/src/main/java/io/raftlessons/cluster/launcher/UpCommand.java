@@ -138,10 +138,10 @@ final class UpCommand extends BaseCommand {
       if (launcher.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
         String output = Files.readString(directory.launcherOutput()).strip();
         // This process adds the prefix again.
-        int error = output.indexOf("error: ");
+        int error = output.indexOf(ClusterCommand.ERROR_PREFIX);
         throw new CommandException(
             error >= 0
-                ? output.substring(error + "error: ".length())
+                ? output.substring(error + ClusterCommand.ERROR_PREFIX.length())
                 : "the launcher ended before the cluster was ready. Its output:\n" + output);
       }
       status = readyStatus(control, launcher.pid());
