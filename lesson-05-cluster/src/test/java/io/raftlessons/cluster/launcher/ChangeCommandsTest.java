@@ -20,7 +20,6 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -319,7 +318,7 @@ class ChangeCommandsTest {
   @Test
   void removalThatWouldStopTheClusterHasNoEffectUnlessItIsForced() {
     cluster.letNode4Lead("node-1", "node-4");
-    cluster.removalCheck = Optional.of(failed("node-1 does not answer").build());
+    cluster.removalCheck = failed("node-1 does not answer").build();
     cluster.thenSays(changed(12, true, Standing.NO_MEMBER));
     assertFails(commands.run("remove", "4"), "node-1 does not answer");
     assertThat(cluster.handovers).hasValue(0);

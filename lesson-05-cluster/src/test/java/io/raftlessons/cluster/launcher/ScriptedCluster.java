@@ -71,8 +71,8 @@ final class ScriptedCluster implements AutoCloseable {
 
   volatile Answer members = NOBODY_LEADS;
 
-  /** The answer to the check of a removal; empty for a leader of version 0.9, which has none. */
-  volatile Optional<Answer> removalCheck = Optional.empty();
+  /** The answer to the check of a removal. By default, the leader has no objection. */
+  volatile Answer removalCheck = Answer.getDefaultInstance();
 
   /** The admin port of node 4, if it is not that of node 5. */
   volatile OptionalInt adminOfNode4 = OptionalInt.empty();
@@ -234,8 +234,14 @@ final class ScriptedCluster implements AutoCloseable {
 
     @Override
     public void checkRemoval(ChangeServerRequest request, StreamObserver<Answer> caller) {
-      removalCheck.ifPresentOrElse(
-          verdict -> answer(caller, verdict), () -> super.checkRemoval(request, caller));
+      caller.onNext(removalCheck);
+      caller.onCompleted();
+    }
+
+    @Override
+    public void checkDemotion(ChangeServerRequest request, StreamObserver<Answer> caller) {
+      caller.onNext(Answer.getDefaultInstance());
+      caller.onCompleted();
     }
 
     private void change(Message request, StreamObserver<Answer> caller) {
