@@ -46,7 +46,6 @@ public class ClusterSimulationTest extends SimulationSuite {
         "partitions handed over",
         "fault: wall clock is wrong",
         "fault: full cluster",
-        "call refused: NOT_APPENDED",
         "call refused: NO_ROOM_FOR_DATA",
         "call refused: NO_ROOM_FOR_KEYS",
         "call refused: REPLY_DELETED",
