@@ -316,13 +316,13 @@ class RaftCommandTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"PlainRaft", "TunedRaft", "lesson2.PlainRaft", "lesson2.TunedRaft"})
+  @ValueSource(strings = {"PlainRaft", "TunedRaft"})
   void classThatUsesOurSolutionIsRefused(String ours) throws IOException {
-    String type = "io.raftlessons.emptypage." + ours;
+    String type = "io.raftlessons.emptypage.lesson2." + ours;
     write("this.me = me;", "this.me = me; new " + type + "(me, servers, saved, outside);");
     assertThatThrownBy(this::lab)
         .isInstanceOf(UsageException.class)
-        .hasMessageContaining("uses " + ours.replace("lesson2.", ""));
+        .hasMessageContaining("uses " + ours);
   }
 
   @Test
