@@ -23,7 +23,6 @@ final class UserDocs {
               "docs/(embed|embedding|learn|operate|reference|teach)/[^/]+\\.md",
               "docs/embedding/src/main/.+\\.java",
               "lesson-[^/]+/((chapters|exercises)/)?[^/]+\\.md",
-              "lesson-[^/]+/.*own-raft/README\\.md",
               "lesson-[^/]+/src/exercise/.+\\.java"));
 
   /** The pages among them that explain our implementation or the formats of its data. */
