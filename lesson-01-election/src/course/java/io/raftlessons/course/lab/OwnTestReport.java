@@ -32,9 +32,12 @@ record OwnTestReport(Lesson lesson, Consumer<String> out) {
    */
   static boolean runWithChecks(Lesson lesson, List<String> args, PrintStream out, Checks checks)
       throws IOException, InterruptedException {
-    boolean hasRaftTests =
-        String.join(" ", args).matches(RAFT_COMMAND)
-            && !new OwnTestReport(lesson, line -> {}).ofRaft().isEmpty();
+    boolean isRaft = String.join(" ", args).matches(RAFT_COMMAND);
+    List<String> notes = new ArrayList<>();
+    boolean hasRaftTests = isRaft && !new OwnTestReport(lesson, notes::add).ofRaft().isEmpty();
+    if (isRaft && !hasRaftTests && notes.isEmpty()) {
+      return checks.run(out); // A second search would read all our tests again, and find nothing.
+    }
     NextChapterFilter filter = new NextChapterFilter(out);
     boolean passed = checks.run(hasRaftTests ? filter : out);
     if (!new OwnTestReport(lesson, out::println).runAfter(args)) {
