@@ -46,7 +46,7 @@ class OwnTestReportTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"exercise", "test"})
-  void testOfAnyNameRunsOnTheSavedClass(String root) throws IOException {
+  void testOfAnyNameRunsOnTheSavedClass(String root) throws Exception {
     write(root, RAFT, "Campaign", CAMPAIGN);
     write("exercise", RAFT, "Abandoned", "class MyRaft {");
     writeRaft("1");
@@ -75,7 +75,7 @@ class OwnTestReportTest {
   }
 
   @Test
-  void testThatCannotRunIsNamed() throws IOException {
+  void testThatCannotRunIsNamed() throws Exception {
     write("exercise", RAFT, "EmptyTest", "class EmptyTest { void forgot() {} }");
     write("exercise", RAFT, "Half", "class Half { @Test void");
     write("exercise", RAFT, "Hidden", "class Hidden { @Test private void secret() {} }");
@@ -91,7 +91,7 @@ class OwnTestReportTest {
   }
 
   @Test
-  void scratchFileIsNamedAndFailsNothing() throws IOException {
+  void scratchFileIsNamedAndFailsNothing() throws Exception {
     write("test", RAFT, "RaftTest", "class RaftTest { public static void main(String[] a) {} }");
 
     assertThat(runAfter("raft")).isTrue();
@@ -100,7 +100,7 @@ class OwnTestReportTest {
   }
 
   @Test
-  void checkOfOneExerciseOnlyNamesTheTests() throws IOException {
+  void checkOfOneExerciseOnlyNamesTheTests() throws Exception {
     write("exercise", "io.raftlessons.election", "Half", "class Half { @Test void");
 
     assertThat(runAfter("1.1")).isTrue();
@@ -108,7 +108,7 @@ class OwnTestReportTest {
   }
 
   @Test
-  void checkOfASubmissionOnlyNamesItsTests() throws IOException {
+  void checkOfASubmissionOnlyNamesItsTests() throws Exception {
     write("exercise", RAFT, "Campaign", CAMPAIGN);
     writeRaft("1");
     System.setProperty("raft.exercises", StudentImplementation.root(lesson).toString());
@@ -121,23 +121,22 @@ class OwnTestReportTest {
   }
 
   @Test
-  void testOfLesson1RunsUntilLesson2HasItsOwnRaftAndIsThenNamed() throws IOException {
+  void testOfLesson1RunsUntilLesson2HasItsOwnRaftAndIsThenNamed() throws Exception {
     write("exercise", RAFT, "Campaign", CAMPAIGN);
     writeRaft("1");
     Lesson second = new Lesson(lesson.directory().resolveSibling("lesson-02-replication"));
     Path directory =
         Files.createDirectories(
             second.directory().resolve("src/exercise/java/io/raftlessons/emptypage"));
-    OwnTestReport tests = new OwnTestReport(second, report::add);
-    assertThat(tests.runAfter(List.of("raft"))).isFalse();
+    assertThat(runAfter(second, "raft")).isFalse();
 
     Files.writeString(directory.resolve("MyRaft.java"), "class MyRaft {}");
-    assertThat(tests.runAfter(List.of("raft"))).isTrue();
+    assertThat(runAfter(second, "raft")).isTrue();
     assertThat(report).last().asString().startsWith("Not run: your Campaign");
 
     Files.copy(OwnTest.in(lesson).get(0).file(), directory.resolve("Campaign.java"));
     report.clear();
-    assertThat(tests.runAfter(List.of("raft"))).isFalse();
+    assertThat(runAfter(second, "raft")).isFalse();
     assertThat(report)
         .first()
         .asString()
@@ -230,7 +229,7 @@ class OwnTestReportTest {
   }
 
   @Test
-  void exampleOfTheManualPassesWithOurElection() throws IOException {
+  void exampleOfTheManualPassesWithOurElection() throws Exception {
     String page = Files.readString(Path.of("../docs/learn/setup.md"));
     String example = page.replaceFirst("(?s).*?```java\\s+package [\\w.]+;(.*?)```.*", "$1");
     write("exercise", RAFT, "MyRaftTest", example.replace("new MyRaft", "new PlainRaft"));
@@ -252,8 +251,17 @@ class OwnTestReportTest {
     return output.toString(UTF_8).lines().toList();
   }
 
-  private boolean runAfter(String... command) throws IOException {
-    return new OwnTestReport(lesson, report::add).runAfter(List.of(command));
+  private boolean runAfter(String... command) throws Exception {
+    return runAfter(lesson, command);
+  }
+
+  private boolean runAfter(Lesson lesson, String... command) throws Exception {
+    ByteArrayOutputStream output = new ByteArrayOutputStream();
+    boolean passed =
+        OwnTestReport.runWithChecks(
+            lesson, List.of(command), new PrintStream(output, true, UTF_8), out -> true);
+    report.addAll(output.toString(UTF_8).lines().toList());
+    return passed;
   }
 
   private void writeRaft(String votes) throws IOException {
