@@ -32,27 +32,24 @@ record OwnTestReport(Lesson lesson, Consumer<String> out) {
    */
   static boolean runWithChecks(Lesson lesson, List<String> args, PrintStream out, Checks checks)
       throws IOException, InterruptedException {
-    String command = String.join(" ", args);
-    OwnTestReport report = new OwnTestReport(lesson, out::println);
-    if (!command.matches(RAFT_COMMAND)) {
-      boolean passed = checks.run(out);
-      return report.runAfterExercises(command) && passed;
-    }
-    // The search reads each file in src/test/java, so a command searches only once.
-    List<String> notes = new ArrayList<>();
-    List<OwnTest> tests = new OwnTestReport(lesson, notes::add).ofRaft();
+    boolean hasRaftTests =
+        String.join(" ", args).matches(RAFT_COMMAND)
+            && !new OwnTestReport(lesson, line -> {}).ofRaft().isEmpty();
     NextChapterFilter filter = new NextChapterFilter(out);
-    boolean passed = checks.run(tests.isEmpty() ? out : filter);
-    notes.forEach(out::println);
-    if (!report.runBelowReport(tests.stream().filter(test -> belongsTo(command, test)).toList())) {
+    boolean passed = checks.run(hasRaftTests ? filter : out);
+    if (!new OwnTestReport(lesson, out::println).runAfter(args)) {
       return false;
     }
     filter.printHeldLines();
     return passed;
   }
 
-  /** Runs the tests of the exercises if the command checks them, and returns whether none fails. */
-  private boolean runAfterExercises(String command) throws IOException {
+  /** Runs the tests that belong to a command of {@code ./lab}, and returns whether none fails. */
+  boolean runAfter(List<String> args) throws IOException {
+    String command = String.join(" ", args);
+    if (command.matches(RAFT_COMMAND)) {
+      return runBelowReport(ofRaft().stream().filter(test -> belongsTo(command, test)).toList());
+    }
     if (command.matches("(\\d\\.\\d+)?")) {
       List<OwnTest> tests = OwnTest.in(lesson).stream().filter(OwnTest::isAboutExercises).toList();
       if (command.isEmpty() && System.getProperty("ex", "").isEmpty()) {

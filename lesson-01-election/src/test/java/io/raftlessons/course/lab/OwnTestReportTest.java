@@ -46,7 +46,7 @@ class OwnTestReportTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"exercise", "test"})
-  void testOfAnyNameRunsOnTheSavedClass(String root) throws Exception {
+  void testOfAnyNameRunsOnTheSavedClass(String root) throws IOException {
     write(root, RAFT, "Campaign", CAMPAIGN);
     write("exercise", RAFT, "Abandoned", "class MyRaft {");
     writeRaft("1");
@@ -75,7 +75,23 @@ class OwnTestReportTest {
   }
 
   @Test
-  void testThatCannotRunIsNamed() throws Exception {
+  void testThatIsSavedDuringTheChecksRunsAfterThem() throws Exception {
+    ByteArrayOutputStream output = new ByteArrayOutputStream();
+    OwnTestReport.runWithChecks(
+        lesson,
+        List.of("raft"),
+        new PrintStream(output, true, UTF_8),
+        out -> {
+          write("exercise", RAFT, "Campaign", CAMPAIGN);
+          writeRaft("2");
+          return true;
+        });
+
+    assertThat(output.toString(UTF_8)).contains("passed  wins");
+  }
+
+  @Test
+  void testThatCannotRunIsNamed() throws IOException {
     write("exercise", RAFT, "EmptyTest", "class EmptyTest { void forgot() {} }");
     write("exercise", RAFT, "Half", "class Half { @Test void");
     write("exercise", RAFT, "Hidden", "class Hidden { @Test private void secret() {} }");
@@ -91,7 +107,7 @@ class OwnTestReportTest {
   }
 
   @Test
-  void scratchFileIsNamedAndFailsNothing() throws Exception {
+  void scratchFileIsNamedAndFailsNothing() throws IOException {
     write("test", RAFT, "RaftTest", "class RaftTest { public static void main(String[] a) {} }");
 
     assertThat(runAfter("raft")).isTrue();
@@ -100,7 +116,7 @@ class OwnTestReportTest {
   }
 
   @Test
-  void checkOfOneExerciseOnlyNamesTheTests() throws Exception {
+  void checkOfOneExerciseOnlyNamesTheTests() throws IOException {
     write("exercise", "io.raftlessons.election", "Half", "class Half { @Test void");
 
     assertThat(runAfter("1.1")).isTrue();
@@ -108,7 +124,7 @@ class OwnTestReportTest {
   }
 
   @Test
-  void checkOfASubmissionOnlyNamesItsTests() throws Exception {
+  void checkOfASubmissionOnlyNamesItsTests() throws IOException {
     write("exercise", RAFT, "Campaign", CAMPAIGN);
     writeRaft("1");
     System.setProperty("raft.exercises", StudentImplementation.root(lesson).toString());
@@ -121,22 +137,23 @@ class OwnTestReportTest {
   }
 
   @Test
-  void testOfLesson1RunsUntilLesson2HasItsOwnRaftAndIsThenNamed() throws Exception {
+  void testOfLesson1RunsUntilLesson2HasItsOwnRaftAndIsThenNamed() throws IOException {
     write("exercise", RAFT, "Campaign", CAMPAIGN);
     writeRaft("1");
     Lesson second = new Lesson(lesson.directory().resolveSibling("lesson-02-replication"));
     Path directory =
         Files.createDirectories(
             second.directory().resolve("src/exercise/java/io/raftlessons/emptypage"));
-    assertThat(runAfter(second, "raft")).isFalse();
+    OwnTestReport tests = new OwnTestReport(second, report::add);
+    assertThat(tests.runAfter(List.of("raft"))).isFalse();
 
     Files.writeString(directory.resolve("MyRaft.java"), "class MyRaft {}");
-    assertThat(runAfter(second, "raft")).isTrue();
+    assertThat(tests.runAfter(List.of("raft"))).isTrue();
     assertThat(report).last().asString().startsWith("Not run: your Campaign");
 
     Files.copy(OwnTest.in(lesson).get(0).file(), directory.resolve("Campaign.java"));
     report.clear();
-    assertThat(runAfter(second, "raft")).isFalse();
+    assertThat(tests.runAfter(List.of("raft"))).isFalse();
     assertThat(report)
         .first()
         .asString()
@@ -229,7 +246,7 @@ class OwnTestReportTest {
   }
 
   @Test
-  void exampleOfTheManualPassesWithOurElection() throws Exception {
+  void exampleOfTheManualPassesWithOurElection() throws IOException {
     String page = Files.readString(Path.of("../docs/learn/setup.md"));
     String example = page.replaceFirst("(?s).*?```java\\s+package [\\w.]+;(.*?)```.*", "$1");
     write("exercise", RAFT, "MyRaftTest", example.replace("new MyRaft", "new PlainRaft"));
@@ -251,17 +268,8 @@ class OwnTestReportTest {
     return output.toString(UTF_8).lines().toList();
   }
 
-  private boolean runAfter(String... command) throws Exception {
-    return runAfter(lesson, command);
-  }
-
-  private boolean runAfter(Lesson lesson, String... command) throws Exception {
-    ByteArrayOutputStream output = new ByteArrayOutputStream();
-    boolean passed =
-        OwnTestReport.runWithChecks(
-            lesson, List.of(command), new PrintStream(output, true, UTF_8), out -> true);
-    report.addAll(output.toString(UTF_8).lines().toList());
-    return passed;
+  private boolean runAfter(String... command) throws IOException {
+    return new OwnTestReport(lesson, report::add).runAfter(List.of(command));
   }
 
   private void writeRaft(String votes) throws IOException {

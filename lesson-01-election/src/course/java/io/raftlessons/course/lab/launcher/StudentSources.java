@@ -130,9 +130,7 @@ public final class StudentSources {
       types.addAll(typesIn(testRoot, found));
       candidates =
           others.entrySet().stream()
-              .filter(
-                  file ->
-                      types.stream().anyMatch(type -> mayUse(file.getKey(), file.getValue(), type)))
+              .filter(file -> mayUse(file.getKey(), file.getValue(), types))
               .map(Map.Entry::getKey)
               .toList();
     } while (!candidates.isEmpty() && found.addAll(usersOf(types, found, candidates)));
@@ -153,17 +151,32 @@ public final class StudentSources {
     return types;
   }
 
-  /** Returns false if a test cannot mean a type. This search spares most builds the compiler. */
-  private boolean mayUse(Path test, String text, String type) {
-    String prefix = type.substring(0, type.lastIndexOf('.') + 1);
-    String name = type.substring(prefix.length());
-    if (!text.contains(name)) {
+  /** Returns false if a test can mean none of the types, which spares most builds the compiler. */
+  private boolean mayUse(Path test, String text, Set<String> types) {
+    List<String> names = new ArrayList<>();
+    for (String type : types) {
+      String prefix = type.substring(0, type.lastIndexOf('.') + 1);
+      String name = type.substring(prefix.length());
+      if (text.contains(name) && maySee(test, text, prefix, name)) {
+        names.add(name);
+      }
+    }
+    if (names.isEmpty()) {
       return false;
     }
-    boolean isImported = !prefix.isEmpty() && (text.contains(type) || text.contains(prefix + "*"));
+    String code = code(text); // This is the slowest step, so it runs at most once for a test.
+    return names.stream()
+        .filter(code::contains)
+        .anyMatch(
+            name -> Pattern.compile("(?U)\\b" + Pattern.quote(name) + "\\b").matcher(code).find());
+  }
+
+  /** Returns whether a simple name in a test can mean the type in the package with this prefix. */
+  private boolean maySee(Path test, String text, String prefix, String name) {
+    boolean isImported =
+        !prefix.isEmpty() && (text.contains(prefix + name) || text.contains(prefix + "*"));
     // A missing import of a class such as MyRaft must not stop the build either.
-    return (isImported || name.startsWith("My") || packagePrefix(testRoot, test).equals(prefix))
-        && Pattern.compile("(?U)\\b" + Pattern.quote(name) + "\\b").matcher(code(text)).find();
+    return isImported || name.startsWith("My") || packagePrefix(testRoot, test).equals(prefix);
   }
 
   /** Compiles the candidates without the student's classes, and returns those that need one. */
