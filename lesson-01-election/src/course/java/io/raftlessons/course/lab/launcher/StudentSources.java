@@ -151,7 +151,7 @@ public final class StudentSources {
     return types;
   }
 
-  /** Returns false if a test can mean none of the types, which spares most builds the compiler. */
+  /** Returns false if a test cannot use any of the types. Most builds then need no compiler. */
   private boolean mayUse(Path test, String text, Set<String> types) {
     List<String> names = new ArrayList<>();
     for (String type : types) {
@@ -164,14 +164,14 @@ public final class StudentSources {
     if (names.isEmpty()) {
       return false;
     }
-    String code = code(text); // This is the slowest step, so it runs at most once for a test.
+    String code = code(text); // Removing comments is slow, so all names share one result.
     return names.stream()
         .filter(code::contains)
         .anyMatch(
             name -> Pattern.compile("(?U)\\b" + Pattern.quote(name) + "\\b").matcher(code).find());
   }
 
-  /** Returns whether a simple name in a test can mean the type in the package with this prefix. */
+  /** Returns whether a test may refer to the type {@code prefix + name} by its simple name. */
   private boolean maySee(Path test, String text, String prefix, String name) {
     boolean isImported =
         !prefix.isEmpty() && (text.contains(prefix + name) || text.contains(prefix + "*"));
