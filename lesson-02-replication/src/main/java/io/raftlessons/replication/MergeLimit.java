@@ -81,7 +81,9 @@ final class MergeLimit {
    */
   private int fitting(int commands, long nanos) {
     double allowed = Math.max(targetNanos, 2 * fixedNanos);
-    int fitting = (int) (commands * (allowed - fixedNanos) / Math.max(1, nanos - fixedNanos));
+    double estimate = commands * (allowed - fixedNanos) / Math.max(1, nanos - fixedNanos);
+    // In the browser, the cast of a larger number would wrap around instead of saturating.
+    int fitting = (int) Math.min(estimate, Integer.MAX_VALUE);
     return nanos > allowed && commands > 1
         ? Math.max(1, Math.min(fitting, commands / 2))
         : Math.max(fitting, commands + 1);
