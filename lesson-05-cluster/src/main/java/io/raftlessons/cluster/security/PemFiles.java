@@ -1,5 +1,7 @@
 package io.raftlessons.cluster.security;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.raftlessons.cluster.config.ConfigException;
 import io.raftlessons.cluster.config.SecurityFiles;
 import io.raftlessons.runtime.Reasons;
@@ -28,6 +30,7 @@ import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.pkcs.Pfx;
 import org.bouncycastle.openssl.PEMKeyPair;
@@ -40,12 +43,14 @@ import org.bouncycastle.openssl.PEMParser;
 final class PemFiles {
   private static final String PKCS8 = "PRIVATE KEY";
   private static final Base64.Encoder LINES = Base64.getMimeEncoder(64, new byte[] {'\n'});
+  private static final Pattern COMMENTED_BEGIN =
+      Pattern.compile("(?m)^[ \\t]*[#;/]+[ \\t]*-----BEGIN ");
 
   private PemFiles() {}
 
   /** Reads all certificates of a file, which must contain at least one and may contain keys. */
   static X509Certificate[] certificates(Path file) {
-    byte[] content = SecurityFiles.read(file);
+    byte[] content = withoutCommentedBlocks(SecurityFiles.read(file));
     Collection<? extends Certificate> found;
     try {
       found = parseCertificates(content);
@@ -57,6 +62,15 @@ final class PemFiles {
       throw new ConfigException(file + " contains no certificate");
     }
     return found.toArray(X509Certificate[]::new);
+  }
+
+  /**
+   * Removes each start of a block that is commented out. The JDK finds the marker anywhere in a
+   * line, and would trust a certificate that the operator has disabled.
+   */
+  private static byte[] withoutCommentedBlocks(byte[] content) {
+    String text = new String(content, ISO_8859_1);
+    return COMMENTED_BEGIN.matcher(text).replaceAll("# ").getBytes(ISO_8859_1);
   }
 
   /** Parses DER, PKCS#7, or PEM that contains only certificates. */

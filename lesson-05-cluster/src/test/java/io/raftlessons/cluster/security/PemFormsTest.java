@@ -124,8 +124,15 @@ class PemFormsTest {
   @Test
   void certificateThatIsCommentedOutIsNeverTrusted() throws IOException {
     assertThat(PemFiles.certificates(saved(own + commentedOut(issuer)))).containsExactly(chain[0]);
-    assertThatThrownBy(() -> PemFiles.certificates(saved(key + own + commentedOut(issuer))))
-        .hasMessageContainingAll("certificate 2", "not Base64");
+    assertThat(PemFiles.certificates(saved(key + own + commentedOut(issuer))))
+        .containsExactly(chain[0]);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"#", "  ## ", "; ", "// "})
+  void certificateWhoseFirstLineIsCommentedOutIsNeverTrusted(String comment) throws IOException {
+    assertThat(PemFiles.certificates(saved(own + comment + issuer))).containsExactly(chain[0]);
+    assertThat(PemFiles.certificates(saved(comment + issuer + own))).containsExactly(chain[0]);
   }
 
   @Test
