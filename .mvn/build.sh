@@ -60,7 +60,7 @@ quoted() {
 fail_if_obstacle() {
   java_home=$(dirname "$(dirname "$(readlink -f "$java" 2>/dev/null || echo "$java")")")
   if [ -f "$java_home/release" ] && [ ! -e "$java_home/bin/javac" ]; then
-    fail "cannot build: $java_home is a JRE, which has no compiler: install a JDK, 17 or later, or set JAVA_HOME to one"
+    fail "cannot build: $java_home is a JRE, which has no compiler: install a JDK, 25 or later, or set JAVA_HOME to one"
   fi
   [ -w "$here" ] || fail "cannot build: you may not write to $here. Use a clone of your own"
   foreign=$(find "$root"/lesson-*/target "$here/target" ! -user "$(id -u)" 2>/dev/null |

@@ -39,7 +39,7 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
       - if: contains(matrix.stages, 'alerts')
         run: sudo apt-get update -q && sudo apt-get install -q -y --no-install-recommends prometheus
@@ -73,7 +73,7 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
       # The next three steps are blocks of README.md in that directory. DeployFilesTest compares them.
       - name: Build the image
@@ -126,7 +126,7 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
       # If the wrapper fails, lab uses the runner's own Maven. Only this step would show the failure.
       - name: Start the Maven wrapper
         run: ${{ matrix.mvnw }} -B -v

@@ -28,7 +28,7 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
       - name: Build the site
         run: ./mvnw -B -q -Psite test

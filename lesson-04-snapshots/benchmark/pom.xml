@@ -16,7 +16,7 @@
     <module.name>io.raftlessons.benchmark</module.name>
     <jraft.version>1.4.1</jraft.version>
     <jraft.protobuf.version>3.25.5</jraft.protobuf.version>
-    <microraft.version>0.7</microraft.version>
+    <microraft.version>0.9</microraft.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <test.quiet>false</test.quiet>
   </properties>

@@ -1,7 +1,7 @@
 #!/bin/sh
 # Starts Java for the script 'lab' of a lesson, which passes its directory and its own arguments.
 # lab.cmd and prepare.cmd do the same on Windows. Launcher.java explains the rest.
-fail() { echo "lab: $1 install a JDK, 17 or later, or set JAVA_HOME" >&2; exit 2; }
+fail() { echo "lab: $1 install a JDK, 25 or later, or set JAVA_HOME" >&2; exit 2; }
 has_launcher() {
   [ -f target/lab/java.args ] && [ -f target/lab/build-results.txt ] || return 1
   while IFS= read -r file; do [ -e "$file" ] || return 1; done < target/lab/build-results.txt

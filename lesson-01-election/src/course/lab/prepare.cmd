@@ -12,5 +12,5 @@ if exist target\lab\java.args del target\lab\java.args
 rem With exit code 3, Bootstrap has named the obstacle.
 if "%ERRORLEVEL%"=="3" exit /b 1
 if exist target\lab\java.args exit /b 0
-echo lab: Java could not compile the launcher. Remove any option that it refuses above. Otherwise install a JDK, 17 or later, or set JAVA_HOME 1>&2
+echo lab: Java could not compile the launcher. Remove any option that it refuses above. Otherwise install a JDK, 25 or later, or set JAVA_HOME 1>&2
 exit /b 1

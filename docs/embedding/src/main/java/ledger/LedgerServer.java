@@ -8,6 +8,7 @@ import io.raftlessons.snapshots.RaftBuilder;
 import io.raftlessons.snapshots.SnapshotConfig;
 import io.raftlessons.wire.Configuration;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -96,7 +97,7 @@ public final class LedgerServer {
     System.setProperty("jdk.httpserver.maxConnections", "1000");
     HttpServer http;
     try {
-      http = HttpServer.create(new InetSocketAddress(HOST, port), 0);
+      http = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral(HOST), port), 0);
     } catch (IOException e) {
       throw new IOException("The HTTP port " + port + " is not available. Choose another port.", e);
     }

@@ -31,14 +31,14 @@ public final class BusyStore {
               }
             });
     closing.start();
-    long busy = Thread.currentThread().getId();
+    long busy = Thread.currentThread().threadId();
     await().until(() -> closed.isDone() || waitsFor(closing, busy));
     assertThat(closed).as("the store was closed during a call").isNotDone();
     return closed;
   }
 
   private static boolean waitsFor(Thread waiting, long owner) {
-    ThreadInfo info = ManagementFactory.getThreadMXBean().getThreadInfo(waiting.getId());
+    ThreadInfo info = ManagementFactory.getThreadMXBean().getThreadInfo(waiting.threadId());
     return info != null && info.getLockOwnerId() == owner;
   }
 }

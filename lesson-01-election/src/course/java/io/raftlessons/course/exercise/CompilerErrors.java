@@ -10,7 +10,6 @@ import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import javax.tools.JavaCompiler;
 import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
@@ -25,9 +24,6 @@ import javax.tools.ToolProvider;
 public final class CompilerErrors extends RuntimeException {
   private static final long serialVersionUID = 1;
   private static final int MAX_ERRORS = 5;
-
-  /** The first version of Java whose javac accepts a {@link PatternCase}. */
-  private static final int JAVA_WITH_PATTERNS = 21;
 
   private CompilerErrors(List<String> lines) {
     super(String.join("\n", lines));
@@ -68,11 +64,6 @@ public final class CompilerErrors extends RuntimeException {
   private static List<String> of(List<Path> paths) throws IOException {
     List<JavaFileObject> files = new ArrayList<>();
     for (Path file : paths) {
-      Optional<PatternCase> pattern = PatternCase.firstIn(TextFile.readString(file));
-      if (pattern.isPresent() && Runtime.version().feature() < JAVA_WITH_PATTERNS) {
-        return List.of(
-            shortened(file) + ":" + pattern.get().line() + ": error: " + pattern.get().message());
-      }
       files.add(source(file));
     }
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();

@@ -26,7 +26,7 @@ public final class GraderWarnings {
   public static final int SECONDS_FOR_PART = 300;
 
   /** The release of Java in the grader's container and on Gradescope. */
-  private static final int GRADERS_JAVA = 17;
+  private static final int GRADERS_JAVA = 25;
 
   private static final int MAX_LINES = 5;
 

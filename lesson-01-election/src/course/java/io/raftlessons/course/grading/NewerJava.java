@@ -14,25 +14,6 @@ import javax.tools.JavaFileObject;
 
 /** Finds the lines that compile with the student's JDK, but not with an older one. */
 final class NewerJava {
-  /** What to write instead, for the errors of javac that contain a pattern. */
-  private record Advice(String pattern, String change) {}
-
-  private static final List<Advice> ADVICE =
-      List.of(
-          new Advice("method getFirst\\(", "Replace getFirst() by get(0)"),
-          new Advice("method getLast\\(", "Replace list.getLast() by list.get(list.size() - 1)"),
-          new Advice("method removeFirst\\(", "Replace removeFirst() by remove(0)"),
-          new Advice(
-              "method removeLast\\(", "Replace list.removeLast() by list.remove(list.size() - 1)"),
-          new Advice("method addFirst\\(", "Replace addFirst(x) by add(0, x)"),
-          new Advice("method addLast\\(", "Replace addLast(x) by add(x)"),
-          new Advice("method reversed\\(", "Replace reversed() by Collections.reverse on a copy"),
-          new Advice("method clamp\\(", "Replace Math.clamp by Math.min and Math.max"),
-          new Advice("(variable|class) IO\\b", "Replace IO by System.out"),
-          new Advice("patterns in switch", "Replace the switch by if and instanceof"),
-          new Advice("deconstruction patterns", "Name the whole record, and call its accessors"),
-          new Advice("unnamed variables|'_'", "Replace _ by a name"));
-
   /** The compiler opens every jar that it sees, so it first gets only the usual ones. */
   private static final Pattern USUAL_LIBRARIES =
       Pattern.compile("classes|lesson-0|protobuf-java|jspecify|slf4j-api");
@@ -70,20 +51,13 @@ final class NewerJava {
   }
 
   private static String warning(Diagnostic<? extends JavaFileObject> error, int release) {
-    String message = error.getMessage(Locale.ROOT);
-    String change =
-        ADVICE.stream()
-            .filter(advice -> Pattern.compile(advice.pattern()).matcher(message).find())
-            .map(Advice::change)
-            .findFirst()
-            .orElse("Write the line without " + missingFeature(message));
     return String.format(
         Locale.ROOT,
-        "warning: %s:%d needs a newer JDK, so a grader with Java %d gives 0 points. %s.",
+        "warning: %s:%d needs a newer JDK, so a grader with Java %d gives 0 points. Write the line without %s.",
         error.getSource().getName().replaceFirst(".*/", ""),
         error.getLineNumber(),
         release,
-        change);
+        missingFeature(error.getMessage(Locale.ROOT)));
   }
 
   /** Returns the symbol or the feature that a message of javac names, or else its first line. */

@@ -12,14 +12,7 @@ public final class Terminal {
   /** Returns whether the output goes to a terminal, and not to a file or a pipe. */
   public static boolean isPresent() {
     Console console = System.console();
-    try {
-      // Java 22 to 24 have a console without a terminal, too.
-      return console != null
-          && (Runtime.version().feature() < 22
-              || (boolean) Console.class.getMethod("isTerminal").invoke(console));
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException(e);
-    }
+    return console != null && console.isTerminal();
   }
 
   /** Returns the text that clears an outdated report, or that marks it if it cannot be cleared. */

@@ -26,7 +26,7 @@ public final class Gradescope {
       #!/usr/bin/env bash
       set -euo pipefail
       apt-get update
-      apt-get install -y openjdk-17-jdk-headless util-linux
+      apt-get install -y openjdk-25-jdk-headless util-linux
       """;
 
   private static final String RUN =

@@ -129,7 +129,7 @@ public final class TestTimeLimit implements BeforeEachCallback, InvocationInterc
     private long usedSince = System.nanoTime();
 
     public Watch(Thread thread) {
-      this.thread = thread.getId();
+      this.thread = thread.threadId();
       usedBefore = threads.getThreadCpuTime(this.thread);
     }
 

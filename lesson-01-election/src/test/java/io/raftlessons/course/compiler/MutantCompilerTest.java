@@ -118,7 +118,7 @@ class MutantCompilerTest {
     int release = Integer.parseInt(options.get(1));
     assertThat(new ClassReader(emptyClassFile(release)).getItemCount()).isOne();
     assertThatThrownBy(() -> new ClassReader(emptyClassFile(release + 1)))
-        .hasMessageContaining("Unsupported class file major version");
+        .hasMessageContaining("Unsupported class file version");
     assertThat(MutantCompiler.releaseOptions(release)).isEmpty();
   }
 

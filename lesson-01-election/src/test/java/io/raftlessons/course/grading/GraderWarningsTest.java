@@ -8,15 +8,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("slow")
 @Tag("release")
@@ -27,7 +24,7 @@ class GraderWarningsTest {
     return NewerJava.in(List.of(new SourceFile("MyRaft.java", text)), release);
   }
 
-  /** Java 11 stands for the grader's Java, so that this test also runs on JDK 17. */
+  /** Java 11 stands for the grader's Java, so that this test also runs on JDK 25. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -42,34 +39,6 @@ class GraderWarningsTest {
         .asString()
         .contains("MyRaft.java:2 ", "Java 11")
         .endsWith(change);
-  }
-
-  /** Returns Java 21 statements with their advice. Record patterns need JDK 21 to be parsed. */
-  static List<Arguments> featuresOfJava21() {
-    List<Arguments> features = new ArrayList<>();
-    features.add(Arguments.of("log.getLast();", "list.get(list.size() - 1)"));
-    features.add(Arguments.of("log.reversed();", "Collections.reverse"));
-    features.add(Arguments.of("Math.clamp(1, 2, 3);", "Math.min"));
-    features.add(
-        Arguments.of(
-            "switch (log.get(0)) { case String s -> {} default -> {} }", "if and instanceof"));
-    if (Runtime.version().feature() >= 21) {
-      features.add(
-          Arguments.of(
-              "record R(int x) {} if (log.get(0) instanceof R(int x)) {}", "call its accessors"));
-    }
-    return features;
-  }
-
-  /** Java 16 stands for the grader's Java, so that this test also runs on JDK 17. */
-  @ParameterizedTest
-  @MethodSource("featuresOfJava21")
-  void commonFeatureOfJava21IsNamedWithItsReplacement(String statement, String change)
-      throws IOException {
-    assertThat(warnings(statement, 16))
-        .singleElement()
-        .asString()
-        .contains("MyRaft.java:2 ", "Java 16", change);
   }
 
   @Test

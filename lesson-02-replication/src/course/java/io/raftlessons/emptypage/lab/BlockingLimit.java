@@ -72,7 +72,7 @@ final class BlockingLimit {
   /** Returns the student's lines in which a thread is blocked, or "" if there are none. */
   private static String blockedPlace(Thread thread) {
     ThreadInfo info =
-        ManagementFactory.getThreadMXBean().getThreadInfo(thread.getId(), Integer.MAX_VALUE);
+        ManagementFactory.getThreadMXBean().getThreadInfo(thread.threadId(), Integer.MAX_VALUE);
     // A thread that waits for input is RUNNABLE, but in native code.
     boolean blocked =
         info != null

@@ -23,8 +23,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -291,14 +289,9 @@ class RaftCommandTest {
   }
 
   @Test
-  @EnabledForJreRange(max = JRE.JAVA_20)
-  void switchWithPatternsGetsOneErrorThatNamesInstanceof() throws IOException {
-    write(TICK, TICK + "switch ((Message) null) { case RequestVote r -> {} default -> {} }");
-    assertThatThrownBy(this::lab)
-        .isInstanceOf(CompilerErrors.class)
-        .message()
-        .hasLineCount(1)
-        .contains("MyRaft.java:", "Java 17 has no patterns in switch; use instanceof");
+  void switchWithPatternsPassesWithoutAWarning() throws IOException {
+    write(TICK, TICK + "switch ((Object) me) { case RequestVote _ -> {} default -> {} }");
+    assertThat(lab("1")).contains("30 of 30 points").doesNotContain("warning:");
   }
 
   @Test

@@ -147,7 +147,7 @@ class ClusterCommandTest {
     Path program = Files.createDirectories(temporary.resolve("jre/bin")).resolve("java");
     Files.writeString(program, "#!/bin/sh\n" + java + "\n");
     assertThat(program.toFile().setExecutable(true)).isTrue();
-    Files.writeString(temporary.resolve("jre/release"), "JAVA_VERSION=\"17.0.1\"\n");
+    Files.writeString(temporary.resolve("jre/release"), "JAVA_VERSION=\"25.0.1\"\n");
     Path out = temporary.resolve("out");
     ProcessBuilder process =
         new ProcessBuilder("sh", script.toString(), command).redirectOutput(out.toFile());

@@ -62,7 +62,7 @@ class ScriptBuildTest {
     }
     write("jdk/bin/javac", "");
     write("mvnw", MAVEN);
-    write("jdk/release", "JAVA_VERSION=\"17\"\n");
+    write("jdk/release", "JAVA_VERSION=\"25\"\n");
     assertThat(write("jdk/bin/java", JAVA).toFile().setExecutable(true)).isTrue();
   }
 
@@ -182,7 +182,7 @@ class ScriptBuildTest {
   @Test
   void buildThatFailsWithAJreNamesTheMissingCompiler() throws Exception {
     Files.delete(root.resolve("jdk/bin/javac"));
-    write("mvnw", MAVEN + "echo '[ERROR] release version 17 not supported'; exit 1");
+    write("mvnw", MAVEN + "echo '[ERROR] release version 25 not supported'; exit 1");
 
     assertThat(cluster(1, "up")).contains("is a JRE").doesNotContain("release version");
   }

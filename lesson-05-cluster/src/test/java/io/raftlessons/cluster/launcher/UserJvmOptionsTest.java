@@ -40,7 +40,7 @@ class UserJvmOptionsTest {
     Path bin = Files.createDirectory(root.resolve("bin"));
     Path script = Files.copy(Path.of("cluster"), bin.resolve("cluster"));
     Files.createFile(root.resolve("lesson-05-cluster.jar"));
-    Files.writeString(root.resolve("release"), "JAVA_VERSION=\"17\"\n");
+    Files.writeString(root.resolve("release"), "JAVA_VERSION=\"25\"\n");
     // This Java takes the options before the first -D, and prints its version.
     Files.writeString(
         bin.resolve("java"), "#!/bin/sh\nall=$*\nexec \"$REAL_JAVA\" ${all%% -D*} -version\n");

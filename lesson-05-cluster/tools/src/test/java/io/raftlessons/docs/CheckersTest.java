@@ -146,7 +146,7 @@ class CheckersTest {
                 "```message",
                 "port … on … is not free",
                 "port … on … is broken",
-                "there is no java: install a JDK, 17 or later",
+                "there is no java: install a JDK, 25 or later",
                 "```",
                 "this line is not quoted"));
     assertThat(new Messages(root).problems(List.of(page)))

@@ -48,9 +48,21 @@ final class Bootstrap {
   /** The exit code after a message that names the obstacle. The scripts contain this number. */
   static final int EXPLAINED = 3;
 
+  /** The oldest release of Java that builds the lessons. An older one must still run this file. */
+  private static final int JAVA = 25;
+
   private Bootstrap() {}
 
   public static void main(String[] args) {
+    if (Runtime.version().feature() < JAVA) {
+      System.err.printf(
+          Locale.ROOT,
+          "lab: Java %d or later is needed, but %s has version %d: set JAVA_HOME to a newer JDK%n",
+          JAVA,
+          System.getProperty("java.home"),
+          Runtime.version().feature());
+      System.exit(EXPLAINED);
+    }
     try {
       compileLauncher();
     } catch (IOException e) {
@@ -100,7 +112,8 @@ final class Bootstrap {
     String version = version();
     Path classes = Files.createTempDirectory(Files.createDirectories(Path.of(STATE)), CLASSES);
     List<String> javac =
-        new ArrayList<>(List.of("--release", "17", "-proc:none", "-d", classes.toString()));
+        new ArrayList<>(
+            List.of("--release", Integer.toString(JAVA), "-proc:none", "-d", classes.toString()));
     for (File source : sources()) {
       javac.add(source.getPath());
     }
