@@ -21,10 +21,10 @@
     <ecj.version>3.36.0</ecj.version>
     <commonmark.version>0.33.0</commonmark.version>
     <codemirror.version>5.65.21</codemirror.version>
-    <fuse.version>7.1.0</fuse.version>
+    <fuse.version>7.5.0</fuse.version>
     <jsoup.version>1.24.1</jsoup.version>
     <axe.version>4.11.3</axe.version>
-    <playwright.version>1.62.0</playwright.version>
+    <playwright.version>1.66.1</playwright.version>
     <!-- The options of io.raftlessons.site.Main. -->
     <site.command>site</site.command>
     <site.programs>all</site.programs>

@@ -53,11 +53,18 @@ final class Assets {
           switch (name) {
             case CODEMIRROR_SCRIPT -> ofWebJar("codemirror", CODEMIRROR_SCRIPTS);
             case CODEMIRROR_STYLE -> ofWebJar("codemirror", CODEMIRROR_STYLES);
-            case FUSE_SCRIPT -> ofWebJar("fuse.js", List.of("dist/fuse.min.js"));
+            case FUSE_SCRIPT -> fuseScript();
             case SHORTCUTS_SCRIPT -> Resources.text(TracePage.class, name);
             default -> Html.resource("assets/" + name);
           });
     }
+  }
+
+  /** Wraps the module of Fuse.js in a plain script, because a page on a disk loads no modules. */
+  private static String fuseScript() throws IOException {
+    return "globalThis.Fuse = (module => {\n'use strict';\n"
+        + ofWebJar("fuse.js", List.of("dist/fuse.min.cjs"))
+        + "return module.exports;\n})({});\n";
   }
 
   /** Returns the concatenated text of some files of a library. */
