@@ -43,12 +43,12 @@ final class JavadocPages {
       for (Path file : filesBelow(output)) {
         String address = "javadoc/" + output.relativize(file).toString().replace('\\', '/');
         if (address.endsWith(".html")) {
-          folder.add(address, forSite(Files.readString(file)));
+          folder.add(address, Files.readString(file).replace("<head>", "<head>\n" + POLICY));
         } else if (address.endsWith("/stylesheet.css")) {
-          // OpenJDK 17 imports this style sheet of fonts, but does not write it.
+          // With --no-fonts, javadoc still imports this style sheet, but does not write it.
           folder.add(
               address,
-              Files.readString(file).replace("@import url('resources/fonts/dejavu.css');", "")
+              Files.readString(file).replace("@import url('fonts/dejavu.css');", "")
                   + Html.resource("assets/javadoc.css"));
         } else {
           folder.add(address, Files.readAllBytes(file));
@@ -57,12 +57,6 @@ final class JavadocPages {
     } finally {
       FileTrees.delete(output);
     }
-  }
-
-  private static String forSite(String page) {
-    return page.replace("<head>", "<head>\n" + POLICY)
-        // On the page of constants, the javadoc of JDK 17 links to an anchor that does not exist.
-        .replace("href=\"#io.raftlessons\"", "href=\"constant-values.html\"");
   }
 
   private static List<Path> sources(Path root, List<Lesson> lessons) throws IOException {
@@ -86,7 +80,7 @@ final class JavadocPages {
   }
 
   private static void runJavadoc(List<Path> sources, Path overview, Path output) {
-    List<String> arguments = new ArrayList<>(List.of("-quiet", "-notimestamp"));
+    List<String> arguments = new ArrayList<>(List.of("-quiet", "-notimestamp", "--no-fonts"));
     // A comment with broken HTML or a broken link stops the build.
     arguments.add("-Xdoclint:html,syntax,reference");
     arguments.addAll(List.of("-encoding", "UTF-8", "-d", output.toString()));
