@@ -18,7 +18,7 @@
   <properties>
     <module.name>io.raftlessons.site</module.name>
     <teavm.version>0.16.0</teavm.version>
-    <ecj.version>3.36.0</ecj.version>
+    <ecj.version>3.47.0</ecj.version>
     <commonmark.version>0.33.0</commonmark.version>
     <codemirror.version>5.65.21</codemirror.version>
     <fuse.version>7.5.0</fuse.version>

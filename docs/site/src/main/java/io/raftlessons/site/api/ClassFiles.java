@@ -22,11 +22,11 @@ import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.tree.ClassNode;
 
 /**
- * Reads classes by their internal names. The classes of the JDK are those of Java 17, also if a
- * later JDK builds the site, because {@code ./lab} compiles for Java 17.
+ * Reads classes by their internal names. The classes of the JDK are those of Java 25, also if a
+ * later JDK builds the site, because {@code ./lab} compiles for Java 25.
  */
 final class ClassFiles {
-  private static final int RELEASE = 17;
+  private static final int RELEASE = 25;
   private static final Pattern MENTION = Pattern.compile("L((?:\\w+/)+[\\w$]+)[;<]");
 
   /** The files of the classes below {@code java/} in the module {@code java.base}. */
@@ -101,7 +101,7 @@ final class ClassFiles {
   }
 
   /**
-   * Returns the directories that contain the classes of {@code java.base} for Java 17. A JDK keeps
+   * Returns the directories that contain the classes of {@code java.base} for Java 25. A JDK keeps
    * the declarations of earlier releases in {@code ct.sym}. The name of a directory there has one
    * digit of base 36 for each release.
    */

@@ -4,7 +4,7 @@ import static org.objectweb.asm.Opcodes.ACC_ANNOTATION;
 import static org.objectweb.asm.Opcodes.ACC_DEPRECATED;
 import static org.objectweb.asm.Opcodes.ACC_PROTECTED;
 import static org.objectweb.asm.Opcodes.ACC_PUBLIC;
-import static org.objectweb.asm.Opcodes.V17;
+import static org.objectweb.asm.Opcodes.V25;
 
 import io.raftlessons.site.api.StudentApi.Member;
 import java.io.ByteArrayOutputStream;
@@ -88,7 +88,7 @@ final class Signatures {
     // deprecated too, even if a public subclass offers them.
     boolean usable = offered.contains(name) || (withMembers.contains(name) && !isPublic(name));
     String[] interfaces = type.interfaces.toArray(String[]::new);
-    stub.visit(V17, marked(type.access, usable), name, type.signature, type.superName, interfaces);
+    stub.visit(V25, marked(type.access, usable), name, type.signature, type.superName, interfaces);
     stub.innerClasses = new ArrayList<>(type.innerClasses);
     ClassFiles.parents(type).forEach(this::add);
     ClassFiles.mentionedIn(type.signature).forEach(this::add);

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.ListIterator;
 import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.SequencedCollection;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,9 @@ final class CollectionCorrections {
    * The prefix of the names of TeaVM's classes for {@code unmodifiableList} and similar methods.
    */
   private static final String UNMODIFIABLE = "java.util.Collections$";
+
+  /** The prefix of the names of TeaVM's classes for {@code List.reversed}. */
+  private static final String REVERSED = "java.util.ReversedList";
 
   private CollectionCorrections() {}
 
@@ -66,9 +70,19 @@ final class CollectionCorrections {
   @Before(
       of = {Collection.class, Map.class},
       methods =
-          "add|addAll|set|put\\w*|remove(All|If)?|retainAll|replace\\w*|compute\\w*|merge|clear|sort")
+          "add\\w*|set|put\\w*|remove(All|If)?|retainAll|replace\\w*|compute\\w*|merge|clear|sort")
   static void checkChangeable(Object collection) {
-    if (isImmutable(collection) || collection.getClass().getName().startsWith(UNMODIFIABLE)) {
+    String name = collection.getClass().getName();
+    Object base = name.startsWith(REVERSED) ? ((List<?>) collection).reversed() : collection;
+    if (isImmutable(base) || name.startsWith(UNMODIFIABLE)) {
+      throw new UnsupportedOperationException();
+    }
+  }
+
+  /** Throws for a list from {@code of} or {@code copyOf} even if the list is empty. */
+  @Before(of = SequencedCollection.class, methods = "remove(First|Last)")
+  static void checkRemovable(Object collection) {
+    if (isImmutable(collection)) {
       throw new UnsupportedOperationException();
     }
   }

@@ -44,7 +44,7 @@ final class LanguageCorrections {
         "No enum constant " + type.getName().replace('$', '.') + "." + name);
   }
 
-  @Before(of = Math.class, methods = "floorDiv|floorMod")
+  @Before(of = Math.class, methods = "(floor|ceil)(Div|DivExact|Mod)|divideExact")
   static void checkDivisor(int dividend, int divisor) {
     if (divisor == 0) {
       throw new ArithmeticException("/ by zero");
@@ -106,17 +106,13 @@ final class LanguageCorrections {
         text == null ? "Cannot parse null string" : "For input string: \"" + text + "\"");
   }
 
-  @Before(of = String.class, methods = "charAt")
-  static void checkCharacter(String text, int index) {
+  @Before(
+      of = {String.class, StringBuilder.class},
+      methods = "charAt|deleteCharAt|setCharAt")
+  static void checkCharacter(CharSequence text, int index) {
     if (index < 0 || index >= text.length()) {
-      throw new StringIndexOutOfBoundsException("String index out of range: " + index);
-    }
-  }
-
-  @Before(of = StringBuilder.class, methods = "charAt|deleteCharAt|setCharAt")
-  static void checkCharacter(StringBuilder text, int index) {
-    if (index < 0 || index >= text.length()) {
-      throw new StringIndexOutOfBoundsException("index " + index + ", length " + text.length());
+      throw new StringIndexOutOfBoundsException(
+          "Index " + index + " out of bounds for length " + text.length());
     }
   }
 
@@ -135,9 +131,8 @@ final class LanguageCorrections {
   @Before(of = CharSequence.class, methods = "substring|subSequence")
   static void checkPart(CharSequence text, int from, int to) {
     if (from < 0 || from > to || to > text.length()) {
-      String start = text instanceof String ? "begin " : "start ";
       throw new StringIndexOutOfBoundsException(
-          start + from + ", end " + to + ", length " + text.length());
+          "Range [" + from + ", " + to + ") out of bounds for length " + text.length());
     }
   }
 
@@ -197,9 +192,7 @@ final class LanguageCorrections {
 
   @Before(of = StringBuilder.class, methods = "insert")
   static void checkOffset(StringBuilder text, int offset) {
-    if (offset < 0 || offset > text.length()) {
-      throw new StringIndexOutOfBoundsException("offset " + offset + ", length " + text.length());
-    }
+    checkSuffix(text, offset);
   }
 
   @Before(of = Objects.class, methods = "requireNonNull\\(Ljava/lang/Object;\\).*")

@@ -27,12 +27,12 @@ public final class CompilerPolicy extends SimpleReflectionPolicy implements Reso
     for (int i = 1; i <= PARSER_TABLES; i++) {
       names.add("parser/parser" + i + ".rsc");
     }
-    // These tables say which characters an identifier of Java 17 may contain.
+    // These tables say which characters an identifier of Java 25 may contain.
     for (int plane = 0; plane <= 3; plane++) {
-      names.add("parser/unicode13/start" + plane + ".rsc");
-      names.add("parser/unicode13/part" + plane + ".rsc");
+      names.add("parser/unicode16/start" + plane + ".rsc");
+      names.add("parser/unicode16/part" + plane + ".rsc");
     }
-    names.add("parser/unicode13/part14.rsc");
+    names.add("parser/unicode16/part14.rsc");
     return names.stream()
         .map(name -> "org/eclipse/jdt/internal/compiler/" + name)
         .toArray(String[]::new);

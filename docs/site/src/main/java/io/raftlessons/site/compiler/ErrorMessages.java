@@ -1,6 +1,5 @@
 package io.raftlessons.site.compiler;
 
-import io.raftlessons.course.exercise.PatternCase;
 import io.raftlessons.emptypage.lab.SolutionRules;
 import java.util.List;
 import java.util.Map;
@@ -25,15 +24,9 @@ final class ErrorMessages {
 
   /**
    * Returns at most one error for each line, because further ones mostly follow from the first.
-   * Prefers an error about code that the browser cannot run, and then a syntax error. A pattern in
-   * a switch is the only error of its file, because ecj cannot parse the code after the pattern.
+   * Prefers an error about code that the browser cannot run, and then a syntax error.
    */
   List<CompileError> of(IProblem[] problems) {
-    PatternCase pattern = PatternCase.firstIn(text).orElse(null);
-    if (pattern != null) {
-      return List.of(
-          new CompileError(file, pattern.line(), pattern.from(), pattern.to(), pattern.message()));
-    }
     Map<Integer, CompileError> byLine = new TreeMap<>();
     for (IProblem problem : problems) {
       String missing = onlyForLab(problem);

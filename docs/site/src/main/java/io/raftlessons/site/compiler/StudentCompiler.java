@@ -13,12 +13,14 @@ import org.eclipse.jdt.internal.compiler.classfmt.ClassFileConstants;
 import org.eclipse.jdt.internal.compiler.env.ICompilationUnit;
 import org.eclipse.jdt.internal.compiler.impl.CompilerOptions;
 import org.eclipse.jdt.internal.compiler.impl.IrritantSet;
+import org.eclipse.jdt.internal.compiler.lookup.LookupEnvironment;
+import org.eclipse.jdt.internal.compiler.lookup.ModuleBinding;
 import org.eclipse.jdt.internal.compiler.problem.DefaultProblemFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Compiles a student's files in memory, against the signatures of a {@code StudentApi}. The class
- * files are those of Java 17. They have line numbers, and join strings with a {@link
+ * files are those of Java 25. They have line numbers, and join strings with a {@link
  * StringBuilder}. This class runs in the browser and on a JVM.
  */
 public final class StudentCompiler {
@@ -67,17 +69,13 @@ public final class StudentCompiler {
     return new Result(errors, errors.isEmpty() ? classes : Map.of());
   }
 
-  /** Selects Java 17, and only the warnings that {@link ErrorMessages} turns into errors. */
+  /** Selects Java 25, and only the warnings that {@link ErrorMessages} turns into errors. */
   private static final class Options extends CompilerOptions {
     Options() {
-      complianceLevel = ClassFileConstants.JDK17;
-      originalComplianceLevel = ClassFileConstants.JDK17;
-      sourceLevel = ClassFileConstants.JDK17;
-      originalSourceLevel = ClassFileConstants.JDK17;
-      targetJDK = ClassFileConstants.JDK17;
+      complianceLevel = ClassFileConstants.JDK25;
+      sourceLevel = ClassFileConstants.JDK25;
+      targetJDK = ClassFileConstants.JDK25;
       useStringConcatFactory = false;
-      // By default, ecj compiles "finally" to the instruction jsr, which Java 17 forbids.
-      inlineJsrBytecode = true;
       // The message of a NullPointerException names the variable.
       produceDebugAttributes |= ClassFileConstants.ATTR_VARS;
       warningThreshold = new IrritantSet(UsingDeprecatedAPI);
@@ -110,6 +108,12 @@ public final class StudentCompiler {
     @Override
     public char @Nullable [][] getPackageName() {
       return null;
+    }
+
+    /** Returns the unnamed module. The inherited method finds no module on a plain class path. */
+    @Override
+    public ModuleBinding module(LookupEnvironment environment) {
+      return environment.UnNamedModule;
     }
   }
 }

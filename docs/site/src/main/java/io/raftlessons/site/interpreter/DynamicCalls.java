@@ -15,8 +15,9 @@ import org.objectweb.asm.tree.MethodNode;
 
 /**
  * Replaces each {@code invokedynamic} by a call of a static method in a new helper class, as the
- * JVM's bootstrap methods do at run time. The interpreter then needs no knowledge of lambdas and
- * records. The decoder reports the other uses of {@code invokedynamic}, which stay in place.
+ * JVM's bootstrap methods do at run time. The interpreter then needs no knowledge of lambdas,
+ * records and patterns. The decoder reports the other uses of {@code invokedynamic}, which stay in
+ * place.
  */
 final class DynamicCalls {
   /** The name of the helper class's static method that replaces the {@code invokedynamic}. */
@@ -48,6 +49,7 @@ final class DynamicCalls {
           switch (site.bsm.getOwner()) {
             case "java/lang/invoke/LambdaMetafactory" -> LambdaClass.write(helper, site, line);
             case "java/lang/runtime/ObjectMethods" -> RecordMethods.write(helper, site, line);
+            case "java/lang/runtime/SwitchBootstraps" -> PatternSwitch.write(helper, site, line);
             default -> {
               continue;
             }

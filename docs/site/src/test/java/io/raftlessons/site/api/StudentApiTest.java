@@ -34,8 +34,8 @@ class StudentApiTest {
   }
 
   @Test
-  void offersNoMemberThatJava17OrTeaVmLacks() {
-    assertThat(names(JDK)).contains("List.get").doesNotContain("List.getFirst", "Math.fma");
+  void offersNoMemberThatTeaVmLacks() {
+    assertThat(names(JDK)).contains("List.getFirst", "Math.clamp").doesNotContain("Math.fma");
   }
 
   @Test

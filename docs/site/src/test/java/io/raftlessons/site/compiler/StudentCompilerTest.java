@@ -145,21 +145,20 @@ class StudentCompilerTest {
   }
 
   @Test
-  void switchWithPatternsGetsOneErrorThatNamesInstanceof() {
+  void switchThatOmitsAKindOfMessageGetsOneError() {
     assertThat(
             errorsInMyRaft(
                 """
                 switch (message) {
                   case RequestVote request -> request.term();
                   case AppendEntries request -> request.term();
-                  default -> {}
                 }
                 """))
         .singleElement()
-        .returns(6, CompileError::line)
+        .returns(5, CompileError::line)
         .extracting(CompileError::message)
         .asString()
-        .startsWith("Java 17 has no patterns in switch; use instanceof");
+        .contains("should be exhaustive");
   }
 
   @ParameterizedTest
@@ -203,7 +202,7 @@ class StudentCompilerTest {
       textBlock =
           """
           step.curentTerm();     | curentTerm | The method curentTerm() is undefined for the type Step.
-          List.of(1).getFirst(); | getFirst   | The method getFirst() is undefined for the type List<Integer>.
+          List.of(1).first();    | first      | The method first() is undefined for the type List<Integer>.
           Thred thread;          | Thred      | Thred cannot be resolved to a type.
           Role r = Role.LEADER;  | Role       | Role cannot be resolved to a type. Add "import io.raftlessons.core.Role;" at the top.
           int x = 17             | 17         | Syntax error: ";" is missing after this.

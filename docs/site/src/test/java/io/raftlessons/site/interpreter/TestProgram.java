@@ -24,6 +24,7 @@ record TestProgram(String name, String source, Map<String, byte[]> classes) {
       List.of(
           "classes",
           "records",
+          "patterns",
           "lambdas",
           "exceptions",
           "values",
@@ -33,6 +34,7 @@ record TestProgram(String name, String source, Map<String, byte[]> classes) {
           "language",
           "hashing",
           "views",
+          "sequences",
           "formats",
           "voters",
           "archives");

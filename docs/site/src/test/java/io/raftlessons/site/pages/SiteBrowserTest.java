@@ -226,7 +226,7 @@ class SiteBrowserTest extends SiteInChromium {
 
     String pattern = "message) { switch (message) { case RequestVote request -> {} } }";
     write(replaced(starter, "message) {}", pattern));
-    assertThat(page.locator("#errors")).containsText("Java 17 has no patterns in switch");
+    assertThat(page.locator("#errors")).containsText("should be exhaustive");
     write(replaced(starter, "tick() {}", "tick() { new java.util.Random(); }"));
     assertThat(page.locator("#errors")).containsText("from outside.random(bound)");
   }

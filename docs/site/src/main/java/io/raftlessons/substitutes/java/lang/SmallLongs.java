@@ -4,7 +4,7 @@ package io.raftlessons.substitutes.java.lang;
  * Shares the boxes of the values from -128 to 127, as the JDK does. Without them, a student's
  * {@code ==} between two small terms would be true on a JVM and false in the browser.
  */
-@SuppressWarnings({"removal", "BoxedPrimitiveConstructor"}) // valueOf cannot call itself
+@SuppressWarnings({"deprecation", "BoxedPrimitiveConstructor"}) // valueOf cannot call itself
 final class SmallLongs {
   private static final int LOWEST = -128;
   private static final int HIGHEST = 127;

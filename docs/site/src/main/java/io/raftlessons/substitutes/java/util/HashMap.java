@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Replaces TeaVM's {@link java.util.HashMap} by one that iterates in the order of JDK 17. No
+ * Replaces TeaVM's {@link java.util.HashMap} by one that iterates in the order of JDK 25. No
  * specification promises that order, but a student's loop over the peers sends its messages in it,
  * so another order gives another run. The test program {@code hashing} checks each rule that
  * affects the order.
@@ -112,7 +112,7 @@ public class HashMap<K, V> extends AbstractMap<K, V> implements Cloneable, Seria
     return hash & (buckets.length - 1);
   }
 
-  private Node<K, V> find(Object key) {
+  Node<K, V> find(Object key) {
     return size == 0 ? null : find(key, hashOf(key));
   }
 
@@ -257,7 +257,7 @@ public class HashMap<K, V> extends AbstractMap<K, V> implements Cloneable, Seria
   @Override
   public void putAll(Map<? extends K, ? extends V> map) {
     if (buckets == null && !map.isEmpty()) {
-      plan((int) (map.size() / load) + 1);
+      plan((int) Math.ceil(map.size() / (double) load));
     }
     while (buckets != null && map.size() > limit) {
       grow();
@@ -400,11 +400,16 @@ public class HashMap<K, V> extends AbstractMap<K, V> implements Cloneable, Seria
   }
 
   /** Shows one part of each node. */
-  private class View<T> extends AbstractSet<T> {
+  class View<T> extends AbstractSet<T> {
     private final Function<Node<K, V>, T> part;
 
     View(Function<Node<K, V>, T> part) {
       this.part = part;
+    }
+
+    /** Returns the node that an iterator visits after another one, or first for null. */
+    Node<K, V> following(Node<K, V> node) {
+      return after(node);
     }
 
     @Override
@@ -420,7 +425,7 @@ public class HashMap<K, V> extends AbstractMap<K, V> implements Cloneable, Seria
     @Override
     public Iterator<T> iterator() {
       return new Iterator<>() {
-        private Node<K, V> next = after(null);
+        private Node<K, V> next = following(null);
         private Node<K, V> returned;
         private int expected = changes;
 
@@ -436,7 +441,7 @@ public class HashMap<K, V> extends AbstractMap<K, V> implements Cloneable, Seria
             throw new NoSuchElementException();
           }
           returned = next;
-          next = after(next);
+          next = following(next);
           return part.apply(returned);
         }
 

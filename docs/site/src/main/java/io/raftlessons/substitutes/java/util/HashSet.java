@@ -4,17 +4,18 @@ import java.io.Serializable;
 import java.util.AbstractSet;
 import java.util.Collection;
 import java.util.Iterator;
+import java.util.Map;
 
-/** Replaces TeaVM's {@link java.util.HashSet} by one that iterates in the order of JDK 17. */
+/** Replaces TeaVM's {@link java.util.HashSet} by one that iterates in the order of JDK 25. */
 @SuppressWarnings({"serial", "this-escape"})
 public class HashSet<E> extends AbstractSet<E> implements Cloneable, Serializable {
   /** The lowest capacity of a copy of another collection. */
   private static final int COPY_CAPACITY = 16;
 
   /** The elements as keys. Each value is true. */
-  private final HashMap<E, Boolean> elements;
+  final Map<E, Boolean> elements;
 
-  HashSet(HashMap<E, Boolean> elements) {
+  HashSet(Map<E, Boolean> elements) {
     this.elements = elements;
   }
 
@@ -31,7 +32,7 @@ public class HashSet<E> extends AbstractSet<E> implements Cloneable, Serializabl
   }
 
   public HashSet(Collection<? extends E> source) {
-    this(Math.max(COPY_CAPACITY, (int) (source.size() / HashMap.USUAL_LOAD) + 1));
+    this(Math.max(COPY_CAPACITY, (int) Math.ceil(source.size() / (double) HashMap.USUAL_LOAD)));
     addAll(source);
   }
 

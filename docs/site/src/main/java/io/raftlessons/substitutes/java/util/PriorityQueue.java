@@ -12,7 +12,7 @@ import java.util.SortedSet;
 import java.util.function.Predicate;
 
 /**
- * Replaces TeaVM's {@link java.util.PriorityQueue} by a binary heap that breaks ties as JDK 17
+ * Replaces TeaVM's {@link java.util.PriorityQueue} by a binary heap that breaks ties as JDK 25
  * does. TeaVM's class can also return elements in the wrong order after {@code remove(Object)}.
  */
 @SuppressWarnings({"serial", "this-escape"})

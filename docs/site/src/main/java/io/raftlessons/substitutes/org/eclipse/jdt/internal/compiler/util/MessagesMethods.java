@@ -13,10 +13,9 @@ final class MessagesMethods {
   public static void initializeMessages(String bundle, Class<?> type)
       throws IOException, IllegalAccessException {
     Properties texts = MessageFiles.read("messages.properties");
-    for (Field field : Messages.class.getDeclaredFields()) {
-      if (texts.containsKey(field.getName())) {
-        field.set(null, texts.getProperty(field.getName()));
-      }
+    for (Field field : Messages.class.getFields()) {
+      // The file lacks the text of markdown_comments, and ecj fails if a field stays null.
+      field.set(null, texts.getProperty(field.getName(), field.getName()));
     }
   }
 }
