@@ -93,10 +93,12 @@ class SiteTest {
         String[] parts = link.split("#", 2);
         Path from = site().resolve(page.getKey());
         Path file = parts[0].isEmpty() ? from : from.resolveSibling(parts[0]).normalize();
-        // The anchor of the play page selects a play, and is no element.
+        // The anchor of the play page selects a play, and is no element. The Javadoc links to the
+        // top of a page with an empty anchor.
         boolean hasAnchor =
             parts.length == 1
                 || file.endsWith("play.html")
+                || (link.equals("#") && page.getKey().startsWith("javadoc/"))
                 || anchors.getOrDefault(file, List.of()).contains(asInHtml(parts[1]));
         if (!file.startsWith(site()) || !Files.isRegularFile(file) || !hasAnchor) {
           broken.add(page.getKey() + ": " + link);
