@@ -62,6 +62,7 @@ public final class LedgerCluster {
             java,
             "-Xms0",
             "-Xmx128m",
+            "--enable-native-access=ALL-UNNAMED",
             "-cp",
             System.getProperty("java.class.path"),
             main.getName()));
