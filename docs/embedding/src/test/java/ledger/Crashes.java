@@ -36,7 +36,9 @@ final class Crashes {
       }
     }
     servers.start(victim);
-    var caughtUp = CompletableFuture.runAsync(() -> servers.get(victim, "/accounts/bob"));
+    var caughtUp =
+        CompletableFuture.runAsync(
+            () -> servers.get(victim, "/accounts/bob"), Thread.ofPlatform().daemon()::start);
     Servers.patiently("a restore")
         .until(() -> caughtUp.isDone() || servers.log(victim).contains(RESTORING));
     servers.kill(victim);

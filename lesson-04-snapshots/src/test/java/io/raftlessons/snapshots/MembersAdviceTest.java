@@ -146,7 +146,9 @@ class MembersAdviceTest {
     Raft leader = group.leader();
     String other = leader.id().equals("s1") ? "s2" : "s1";
     String address = group.address("nobody");
-    var joining = CompletableFuture.runAsync(() -> join(leader, "s3", address, Duration.ZERO));
+    var joining =
+        CompletableFuture.runAsync(
+            () -> join(leader, "s3", address, Duration.ZERO), Thread.ofPlatform().daemon()::start);
     await().atMost(TcpGroup.SOON).until(() -> members().contains("s3"));
     long barrier = leader.barrier().join().index();
     group.stop(other);

@@ -178,7 +178,8 @@ final class LocalNode {
               // Without the copy, the timeout would make a late thread skip the node's output.
               .thenCompose(
                   end -> output.copy().completeOnTimeout(null, OUTPUT_SECONDS, TimeUnit.SECONDS))
-              .thenRunAsync(() -> ended.accept(this));
+              // A stopped terminal blocks the report, and onExit needs the common pool's thread.
+              .thenRunAsync(() -> ended.accept(this), task -> daemon(task, name() + "-end"));
     } catch (IOException e) {
       throw new CommandException("cannot start " + name() + ": " + Reasons.of(e), e);
     }

@@ -80,7 +80,9 @@ final class PatientClient {
    */
   <T> CompletableFuture<Reply<T>> get(URI node, String path, Class<T> type) {
     if (slow.contains(node) || second.compareTo(first) <= 0) {
-      return send(node, path, type, second).thenApplyAsync(reply -> explain(node, reply));
+      // An explanation waits for a connection, and the common pool may have only one thread.
+      return send(node, path, type, second)
+          .thenApplyAsync(reply -> explain(node, reply), Thread::startVirtualThread);
     }
     return send(node, path, type, first)
         .thenCompose(

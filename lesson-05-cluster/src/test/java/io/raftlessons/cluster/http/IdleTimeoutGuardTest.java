@@ -72,7 +72,8 @@ class IdleTimeoutGuardTest {
             } catch (InterruptedException e) {
               callback.failed(e);
             }
-          });
+          },
+          Thread.ofPlatform().daemon()::start);
       return true;
     }
   }

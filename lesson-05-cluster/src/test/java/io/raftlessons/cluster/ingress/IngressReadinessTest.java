@@ -28,7 +28,8 @@ class IngressReadinessTest {
       http.loop.breakWith(goOn::join);
       // The selector's thread serves a request without a body, so all other clients wait.
       CompletableFuture<HttpResponse<String>> call =
-          CompletableFuture.supplyAsync(() -> http.get("/Counter/k/get"));
+          CompletableFuture.supplyAsync(
+              () -> http.get("/Counter/k/get"), Thread.ofPlatform().daemon()::start);
       try {
         await().until(() -> http.ingress.notReady().isPresent());
         assertThat(http.ingress.notReady().orElseThrow()).contains("ingress does not answer");

@@ -256,7 +256,8 @@ class LimitsTest {
                             }
                             slow.getOutputStream().write('1');
                             return false;
-                          }));
+                          }),
+              Thread.ofPlatform().daemon()::start);
       drops.join();
       byte[] answer = new byte[12];
       assertThat(slow.getInputStream().readNBytes(answer, 0, 12)).isEqualTo(12);
@@ -303,7 +304,8 @@ class LimitsTest {
     http.group.hold();
     CompletableFuture<HttpResponse<String>> underWay = http.sendAsync("/Counter/k/add", "1");
     await().until(() -> http.group.held() == 1);
-    CompletableFuture<Void> closing = CompletableFuture.runAsync(http.ingress::close);
+    CompletableFuture<Void> closing =
+        CompletableFuture.runAsync(http.ingress::close, Thread.ofPlatform().daemon()::start);
     await()
         .until(
             () -> {

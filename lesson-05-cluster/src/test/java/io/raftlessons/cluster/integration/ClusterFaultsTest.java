@@ -135,7 +135,11 @@ class ClusterFaultsTest {
   private void startAgain(List<Integer> nodes) {
     List<CompletableFuture<String>> starts =
         nodes.stream()
-            .map(node -> CompletableFuture.supplyAsync(() -> cluster.run("start", "" + node).err()))
+            .map(
+                node ->
+                    CompletableFuture.supplyAsync(
+                        () -> cluster.run("start", "" + node).err(),
+                        Thread.ofPlatform().daemon()::start))
             .toList();
     assertThat(starts.stream().map(CompletableFuture::join)).containsOnly("");
     traffic.awaitNewWrites("started " + nodes, ALL);

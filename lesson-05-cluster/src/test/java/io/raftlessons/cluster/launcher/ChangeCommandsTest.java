@@ -81,7 +81,8 @@ class ChangeCommandsTest {
     cluster.members = membersWith(false, 10, 30);
     StringWriter out = new StringWriter();
     CompletableFuture<Result> adding =
-        CompletableFuture.supplyAsync(() -> commands.printingTo(out, "add", "4"));
+        CompletableFuture.supplyAsync(
+            () -> commands.printingTo(out, "add", "4"), Thread.ofPlatform().daemon()::start);
     awaitLine(out, "node-4 has 10 of 40 entries");
     cluster.members = ScriptedCluster.NOBODY_LEADS;
     awaitLine(out, "no leader answers; waiting for one, for at most 60 s in total");
@@ -108,7 +109,8 @@ class ChangeCommandsTest {
     cluster.thenSays(changed(12, true, Standing.VOTER));
     StringWriter out = new StringWriter();
     CompletableFuture<Result> adding =
-        CompletableFuture.supplyAsync(() -> commands.printingTo(out, "add", "4"));
+        CompletableFuture.supplyAsync(
+            () -> commands.printingTo(out, "add", "4"), Thread.ofPlatform().daemon()::start);
     awaitLine(out, "node-4 lacks 60 records");
     assertThat(adding).isNotDone();
     cluster.appliedByNode4 = 100;

@@ -117,7 +117,8 @@ public final class JettyServiceClient implements ServiceClient, AutoCloseable {
   /** Starts the client in the background, so that the first request need not wait for it. */
   public void startSoon() {
     if (!isStarting.getAndSet(true)) {
-      CompletableFuture.runAsync(this::started)
+      CompletableFuture.runAsync(
+              this::started, Thread.ofPlatform().name("service-client-start").daemon()::start)
           .exceptionally(
               failure -> {
                 LOG.debug("the first request will start the client for services", failure);

@@ -70,7 +70,8 @@ class JettyServiceClientTest {
           } catch (IOException e) {
             throw new AssertionError(e);
           }
-        });
+        },
+        Thread.ofPlatform().daemon()::start);
   }
 
   private Deployment address() {
@@ -97,7 +98,8 @@ class JettyServiceClientTest {
           } catch (IOException e) {
             throw new AssertionError(e);
           }
-        });
+        },
+        Thread.ofPlatform().daemon()::start);
   }
 
   private static byte[] http2Frame(int type, int flags, int stream, int... payload) {
@@ -367,7 +369,8 @@ class JettyServiceClientTest {
               } catch (IOException e) {
                 throw new AssertionError(e);
               }
-            });
+            },
+            Thread.ofPlatform().daemon()::start);
     Deployment found =
         new Discovery(client)
             .discover(address().toBuilder().setHttp11(true).putHeaders("X-Api-Key", "k").build());
