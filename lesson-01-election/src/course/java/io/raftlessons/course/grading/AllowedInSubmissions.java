@@ -31,6 +31,7 @@ public final class AllowedInSubmissions {
           "ProcessHandle",
           "Runtime",
           "RuntimePermission",
+          "ScopedValue",
           "SecurityManager",
           "StackWalker",
           "Thread",
@@ -136,6 +137,10 @@ public final class AllowedInSubmissions {
           members(
               "java.lang.Class", "getSimpleName|getName|desiredAssertionStatus|cast|isInstance"),
           members("java.io.PrintStream", "print|println|printf|format|append|write|flush"),
+          members("java.lang.IO", "print|println"),
+          members("java.util.stream.Gatherers", "fold|scan|windowFixed|windowSliding"),
+          members("java.lang.constant.ClassDesc", "of"),
+          members("java.lang.invoke.ConstantBootstraps", "invoke"),
           members("java.lang.invoke.LambdaMetafactory", "metafactory|altMetafactory"),
           members("java.lang.invoke.StringConcatFactory", "makeConcatWithConstants"),
           members("java.lang.invoke.MethodHandles", "nothing"),
