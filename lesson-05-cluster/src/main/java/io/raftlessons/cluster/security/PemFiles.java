@@ -43,8 +43,10 @@ import org.bouncycastle.openssl.PEMParser;
 final class PemFiles {
   private static final String PKCS8 = "PRIVATE KEY";
   private static final Base64.Encoder LINES = Base64.getMimeEncoder(64, new byte[] {'\n'});
+
+  /** A comment up to the start of a block, perhaps after a byte-order mark. */
   private static final Pattern COMMENTED_BEGIN =
-      Pattern.compile("(?m)^[ \\t]*[#;/]+[ \\t]*-----BEGIN ");
+      Pattern.compile("(?m)^(\\xEF\\xBB\\xBF)?[ \\t]*(#|;|//).*-----BEGIN ");
 
   private PemFiles() {}
 
@@ -65,7 +67,7 @@ final class PemFiles {
   }
 
   /**
-   * Removes each start of a block that is commented out. The JDK finds the marker anywhere in a
+   * Removes each start of a block that is commented out. Both parsers find the marker anywhere in a
    * line, and would trust a certificate that the operator has disabled.
    */
   private static byte[] withoutCommentedBlocks(byte[] content) {

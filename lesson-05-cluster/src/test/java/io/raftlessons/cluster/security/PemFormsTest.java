@@ -129,10 +129,17 @@ class PemFormsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"#", "  ## ", "; ", "// "})
+  @ValueSource(strings = {"#", "  ## ", "; ", "// ", "# old: "})
   void certificateWhoseFirstLineIsCommentedOutIsNeverTrusted(String comment) throws IOException {
     assertThat(PemFiles.certificates(saved(own + comment + issuer))).containsExactly(chain[0]);
     assertThat(PemFiles.certificates(saved(comment + issuer + own))).containsExactly(chain[0]);
+  }
+
+  @Test
+  void commentThatNamesAMarkerIsIgnored() throws IOException {
+    String comment = "# Each block starts with -----BEGIN CERTIFICATE-----\n";
+    assertThat(PemFiles.certificates(saved(own + comment + issuer))).containsExactly(chain);
+    assertThat(PemFiles.certificates(saved("\uFEFF# " + issuer + own))).containsExactly(chain[0]);
   }
 
   @Test
