@@ -178,7 +178,8 @@ final class LocalNode {
               // Without the copy, the timeout would make a late thread skip the node's output.
               .thenCompose(
                   end -> output.copy().completeOnTimeout(null, OUTPUT_SECONDS, TimeUnit.SECONDS))
-              // A stopped terminal blocks the report, and onExit needs the common pool's thread.
+              // The report blocks while the terminal is stopped. It must not occupy the common
+              // pool, which onExit needs.
               .thenRunAsync(() -> ended.accept(this), task -> daemon(task, name() + "-end"));
     } catch (IOException e) {
       throw new CommandException("cannot start " + name() + ": " + Reasons.of(e), e);

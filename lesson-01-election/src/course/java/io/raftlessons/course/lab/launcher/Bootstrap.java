@@ -48,7 +48,7 @@ final class Bootstrap {
   /** The exit code after a message that names the obstacle. The scripts contain this number. */
   static final int EXPLAINED = 3;
 
-  /** The oldest release of Java that builds the lessons. An older one must still run this file. */
+  /** The oldest release of Java that builds the lessons. An older JDK must still run this file. */
   private static final int JAVA = 25;
 
   private Bootstrap() {}
