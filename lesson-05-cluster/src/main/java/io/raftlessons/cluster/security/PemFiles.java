@@ -44,7 +44,7 @@ final class PemFiles {
   private static final String PKCS8 = "PRIVATE KEY";
   private static final Base64.Encoder LINES = Base64.getMimeEncoder(64, new byte[] {'\n'});
 
-  /** A comment up to the start of a block, perhaps after a byte-order mark. */
+  /** Matches a comment line up to its BEGIN marker. A byte-order mark may precede the line. */
   private static final Pattern COMMENTED_BEGIN =
       Pattern.compile("(?m)^(\\xEF\\xBB\\xBF)?[ \\t]*(#|;|//).*-----BEGIN ");
 

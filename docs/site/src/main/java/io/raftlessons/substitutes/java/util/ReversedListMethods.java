@@ -2,7 +2,7 @@ package io.raftlessons.substitutes.java.util;
 
 import java.util.List;
 
-/** Lets TeaVM's reversed view of an empty list throw the JDK's exception for a removal. */
+/** Corrects the exception that TeaVM throws for a removal from an empty reversed list. */
 @SuppressWarnings("unchecked")
 final class ReversedListMethods<E> {
   public E removeFirst() {

@@ -3,7 +3,7 @@ package io.raftlessons.substitutes.java.util;
 import java.util.AbstractMap.SimpleImmutableEntry;
 import java.util.Map.Entry;
 
-/** Lets {@code firstEntry} and its like return an entry with a null key or value. */
+/** Replaces the method with which TeaVM copies an entry, so that a key or value may be null. */
 final class SequencedMapMethods {
   private SequencedMapMethods() {}
 
