@@ -7,6 +7,9 @@ import com.google.common.base.Splitter;
 import java.io.IOException;
 import java.util.Base64;
 import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * One certificate, key or other object in a PEM file.
@@ -18,6 +21,12 @@ import java.util.List;
 final class PemBlock {
   private static final String DASHES = "-----";
   private static final CharMatcher FILLING = CharMatcher.whitespace().or(CharMatcher.is('='));
+  private static final CharMatcher LINE_BREAK = CharMatcher.anyOf("\r\n");
+  private static final Set<String> PKCS7_LABELS = Set.of("PKCS7", "PKCS #7 SIGNED DATA", "CMS");
+
+  /** Matches a comment line up to its last BEGIN marker, also after a byte-order mark. */
+  private static final Pattern COMMENTED_BEGIN =
+      Pattern.compile("(?m)^[\\xEF\\xBB\\xBF\\xFE\\xFF \\t]*+(#|;|//).*-----BEGIN ");
 
   /** The words after BEGIN, such as "CERTIFICATE". In a damaged file, they may contain a key. */
   private final String label;
@@ -25,17 +34,53 @@ final class PemBlock {
   /** The text between the two markers; empty if a marker is incomplete. */
   private final String body;
 
-  private PemBlock(String afterBegin) {
+  /** Whether both markers are at the start of a line. */
+  private final boolean isAligned;
+
+  /** Whether neither marker is at the start of a line, as in a block that is indented or quoted. */
+  private final boolean isIndented;
+
+  private PemBlock(String beforeBegin, String afterBegin) {
     List<String> parts = Splitter.on(DASHES).limit(3).splitToList(afterBegin);
     label = parts.get(0);
     body = parts.size() == 3 ? parts.get(1) : "";
+    isAligned = endsLine(beforeBegin) && endsLine(body);
+    isIndented = !endsLine(beforeBegin) && !endsLine(body);
+  }
+
+  private static boolean endsLine(String text) {
+    return text.isEmpty() || LINE_BREAK.matches(text.charAt(text.length() - 1));
   }
 
   /** Returns the blocks of a file, and ignores the text around them, such as a byte-order mark. */
   static List<PemBlock> allIn(byte[] content) {
+    return split(text(content));
+  }
+
+  /**
+   * Returns the blocks of a file that the operator has not disabled. A block is disabled if it
+   * begins in a comment, or if it is indented in an otherwise regular list of certificates. OpenSSL
+   * skips such a block too.
+   */
+  static List<PemBlock> enabledIn(byte[] content) {
+    List<PemBlock> blocks = split(COMMENTED_BEGIN.matcher(text(content)).replaceAll("# "));
+    List<PemBlock> unindented = blocks.stream().filter(block -> !block.isIndented).toList();
+    boolean isRegularList =
+        !unindented.isEmpty()
+            && unindented.stream().allMatch(block -> block.isAligned && block.hasCertificates());
+    return isRegularList ? unindented : blocks;
+  }
+
+  private static String text(byte[] content) {
     // Windows PowerShell writes UTF-16, which adds a zero byte to each character of a block.
-    String text = new String(content, ISO_8859_1).replace("\0", "");
-    return Splitter.on(DASHES + "BEGIN ").splitToStream(text).skip(1).map(PemBlock::new).toList();
+    return new String(content, ISO_8859_1).replace("\0", "");
+  }
+
+  private static List<PemBlock> split(String text) {
+    List<String> parts = Splitter.on(DASHES + "BEGIN ").splitToList(text);
+    return IntStream.range(1, parts.size())
+        .mapToObj(i -> new PemBlock(parts.get(i - 1), parts.get(i)))
+        .toList();
   }
 
   String label() {
@@ -43,7 +88,7 @@ final class PemBlock {
   }
 
   boolean hasCertificates() {
-    return label.endsWith("CERTIFICATE") || label.equals("PKCS7");
+    return label.endsWith("CERTIFICATE") || PKCS7_LABELS.contains(label);
   }
 
   boolean isPrivateKey() {

@@ -1,7 +1,5 @@
 package io.raftlessons.cluster.security;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import io.raftlessons.cluster.config.ConfigException;
 import io.raftlessons.cluster.config.SecurityFiles;
 import io.raftlessons.runtime.Reasons;
@@ -30,7 +28,6 @@ import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.pkcs.Pfx;
 import org.bouncycastle.openssl.PEMKeyPair;
@@ -44,38 +41,26 @@ final class PemFiles {
   private static final String PKCS8 = "PRIVATE KEY";
   private static final Base64.Encoder LINES = Base64.getMimeEncoder(64, new byte[] {'\n'});
 
-  /** Matches a comment line up to its BEGIN marker. A byte-order mark may precede the line. */
-  private static final Pattern COMMENTED_BEGIN =
-      Pattern.compile("(?m)^(\\xEF\\xBB\\xBF)?[ \\t]*(#|;|//).*-----BEGIN ");
-
   private PemFiles() {}
 
-  /** Reads all certificates of a file, which must contain at least one and may contain keys. */
+  /**
+   * Reads the certificates of a file, which must contain at least one and may contain keys. Leaves
+   * out those that {@link PemBlock#enabledIn} takes for disabled.
+   */
   static X509Certificate[] certificates(Path file) {
-    byte[] content = withoutCommentedBlocks(SecurityFiles.read(file));
-    Collection<? extends Certificate> found;
-    try {
-      found = parseCertificates(content);
-    } catch (CertificateException e) {
-      // The JDK fails at a key or at a byte-order mark, with a message that may quote the key.
-      found = certificatesOfBlocks(file, content);
-    }
+    byte[] content = SecurityFiles.read(file);
+    // The JDK gets no text, because it would also trust a certificate that is disabled.
+    Collection<? extends Certificate> found =
+        PemBlock.allIn(content).isEmpty()
+            ? certificatesOfDer(file, content)
+            : certificatesOfBlocks(file, PemBlock.enabledIn(content));
     if (found.isEmpty()) {
       throw new ConfigException(file + " contains no certificate");
     }
     return found.toArray(X509Certificate[]::new);
   }
 
-  /**
-   * Removes each start of a block that is commented out. Both parsers find the marker anywhere in a
-   * line, and would trust a certificate that the operator has disabled.
-   */
-  private static byte[] withoutCommentedBlocks(byte[] content) {
-    String text = new String(content, ISO_8859_1);
-    return COMMENTED_BEGIN.matcher(text).replaceAll("# ").getBytes(ISO_8859_1);
-  }
-
-  /** Parses DER, PKCS#7, or PEM that contains only certificates. */
+  /** Parses certificates or PKCS#7 in the encoding DER. */
   private static Collection<? extends Certificate> parseCertificates(byte[] content)
       throws CertificateException {
     try {
@@ -87,12 +72,22 @@ final class PemFiles {
     }
   }
 
-  private static List<Certificate> certificatesOfBlocks(Path file, byte[] content) {
-    List<PemBlock> blocks = PemBlock.allIn(content);
-    if (blocks.isEmpty()) {
+  private static Collection<? extends Certificate> certificatesOfDer(Path file, byte[] content) {
+    try {
+      return parseCertificates(content);
+    } catch (CertificateException mayQuoteAKey) {
       refusePkcs12(file, content);
       throw new ConfigException(
           file + " is not a PEM file with certificates: it has no line BEGIN CERTIFICATE");
+    }
+  }
+
+  private static List<Certificate> certificatesOfBlocks(Path file, List<PemBlock> blocks) {
+    if (blocks.isEmpty()) {
+      throw new ConfigException(
+          file
+              + " has BEGIN only in lines that start with #, ; or //, which are comments. Start a"
+              + " new line before each certificate that you need");
     }
     List<Certificate> found = new ArrayList<>();
     try {

@@ -117,8 +117,10 @@ class PemFormsTest {
             .generateCertPath(List.of(chain))
             .getEncoded("PKCS7");
     assertThat(PemFiles.certificates(saved(pkcs7))).containsExactlyInAnyOrder(chain);
-    assertThat(PemFiles.certificates(saved("\uFEFF" + PemFiles.text("PKCS7", pkcs7))))
-        .containsExactlyInAnyOrder(chain);
+    for (String label : List.of("PKCS7", "PKCS #7 SIGNED DATA", "CMS")) {
+      assertThat(PemFiles.certificates(saved("\uFEFF" + PemFiles.text(label, pkcs7))))
+          .containsExactlyInAnyOrder(chain);
+    }
   }
 
   @Test
@@ -133,6 +135,32 @@ class PemFormsTest {
   void certificateWhoseFirstLineIsCommentedOutIsNeverTrusted(String comment) throws IOException {
     assertThat(PemFiles.certificates(saved(own + comment + issuer))).containsExactly(chain[0]);
     assertThat(PemFiles.certificates(saved(comment + issuer + own))).containsExactly(chain[0]);
+  }
+
+  @Test
+  void certificateThatIsCommentedOutInUtf16IsNeverTrusted() throws IOException {
+    Path file = saved(("\uFEFF# " + issuer + own + "# " + issuer).getBytes(UTF_16LE));
+    assertThat(PemFiles.certificates(file)).containsExactly(chain[0]);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {" ", "    ", "\t", "> ", "-- ", "REM "})
+  void indentedCertificateAmongRegularOnesIsNeverTrusted(String margin) throws IOException {
+    String indented = issuer.replaceAll("(?m)^", margin);
+    assertThat(PemFiles.certificates(saved(own + indented))).containsExactly(chain[0]);
+    assertThat(PemFiles.certificates(saved(indented + own))).containsExactly(chain[0]);
+  }
+
+  @Test
+  void indentedIssuerIsReadFromAFileWithAKey() throws IOException {
+    assertHasKeyAndChain(saved(key + own + issuer.indent(4)));
+  }
+
+  @Test
+  void fileWhoseOnlyLineIsACommentIsRefusedWithTheCause() throws IOException {
+    Path file = saved(("# Our CAs\n" + own + issuer).replace('\n', ' '));
+    assertThatThrownBy(() -> PemFiles.certificates(file))
+        .hasMessageContainingAll("which are comments", "Start a new line");
   }
 
   @Test
