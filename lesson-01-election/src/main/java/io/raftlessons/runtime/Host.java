@@ -63,10 +63,12 @@ public interface Host {
 
   /**
    * Runs a task after a delay, even if the loops have ended. A shutdown then fails instead of
-   * waiting for them forever. By default, the task runs on a thread of the JDK. A host may drop the
-   * task if its loops never end, or if they implement {@link EventLoop#whenClosed}.
+   * waiting for them forever. By default, the task runs on a new thread. A host may drop the task
+   * if its loops never end, or if they implement {@link EventLoop#whenClosed}.
    */
   default void scheduleWatchdog(long delayNanos, Runnable task) {
-    CompletableFuture.delayedExecutor(delayNanos, TimeUnit.NANOSECONDS).execute(task);
+    // The common pool may have only one thread, and a task of the program may block that thread.
+    Executor newThread = Thread.ofPlatform().name("raft-watchdog").daemon()::start;
+    CompletableFuture.delayedExecutor(delayNanos, TimeUnit.NANOSECONDS, newThread).execute(task);
   }
 }

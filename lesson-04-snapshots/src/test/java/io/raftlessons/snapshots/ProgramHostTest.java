@@ -2,6 +2,7 @@ package io.raftlessons.snapshots;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.raftlessons.core.ManualHost;
 import io.raftlessons.core.RaftConfig;
@@ -19,6 +20,9 @@ import java.util.List;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
@@ -59,6 +63,10 @@ class ProgramHostTest {
     public void scheduleWatchdog(long delayNanos, Runnable task) {
       timers.add(task);
     }
+
+    void scheduleDefaultWatchdog(Runnable task) {
+      Host.super.scheduleWatchdog(1, task);
+    }
   }
 
   private final ManualHost loops = new ManualHost(new SplittableRandom(1));
@@ -96,6 +104,23 @@ class ProgramHostTest {
           .singleElement()
           .asString()
           .contains("server a has stopped by itself", "a lock conflict");
+    }
+  }
+
+  @Test
+  void defaultWatchdogRunsWhileTheProgramBlocksTheCommonPool() {
+    var release = new Semaphore(0);
+    int threads = ForkJoinPool.getCommonPoolParallelism();
+    try {
+      for (int i = 0; i < threads; i++) {
+        ForkJoinPool.commonPool().execute(release::acquireUninterruptibly);
+      }
+      await().until(() -> release.getQueueLength() == threads);
+      var hasRun = new AtomicBoolean();
+      new ProgramHost(loops, watchdog).scheduleDefaultWatchdog(() -> hasRun.set(true));
+      await().untilTrue(hasRun);
+    } finally {
+      release.release(threads);
     }
   }
 
