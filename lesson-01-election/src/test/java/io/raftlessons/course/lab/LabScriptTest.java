@@ -54,6 +54,10 @@ class LabScriptTest {
             System.out.println(System.getProperty("java.class.path").split(":")[0]);
             System.in.read();
           }
+          if (Boolean.getBoolean("greet")) {
+            System.out.println("Gr\\u00fc\\u00df");
+            System.err.println("J\\u00f6rg");
+          }
           long parent = ProcessHandle.current().parent().get().pid();
           System.out.println(new File("").getAbsoluteFile().getName() + ": " + String.join("|", args)
               + " x=" + System.getProperty("x") + (parent == Long.getLong("test") ? "" : " in a second JVM"));
@@ -115,6 +119,7 @@ class LabScriptTest {
     ProcessBuilder builder =
         new ProcessBuilder(command).directory(root.toFile()).redirectErrorStream(true);
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    builder.environment().put("LC_ALL", "C"); // as in a container
     return builder.start();
   }
 
@@ -147,6 +152,12 @@ class LabScriptTest {
     root = Files.move(root, directory.resolve("moved"));
     assertThat(lab("1.3").output()).startsWith("Files outside of src/exercise have changed");
     assertThat(lab("1.3")).isEqualTo(new Run(1, "lesson-01-election: 1.3 x=null\n"));
+  }
+
+  @Test
+  void outputToAPipeIsUtf8InBothJvmsWithoutALocale() throws Exception {
+    assertThat(lab("1.3", "-Dgreet=true").output()).contains("Grüß\nJörg\n", "second JVM");
+    assertThat(lab("1.3", "-Dgreet=true").output()).startsWith("Grüß\nJörg\n");
   }
 
   @Test
