@@ -23,7 +23,7 @@ import org.objectweb.asm.tree.ClassNode;
 
 /**
  * Reads classes by their internal names. The classes of the JDK are those of Java 25, also if a
- * later JDK builds the site, because {@code ./lab} compiles for Java 25.
+ * later JDK builds the site, so that a solution from the browser also compiles with JDK 25.
  */
 final class ClassFiles {
   private static final int RELEASE = 25;
