@@ -7,7 +7,6 @@ import com.google.common.base.Splitter;
 import java.io.IOException;
 import java.util.Base64;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
@@ -22,11 +21,11 @@ final class PemBlock {
   private static final String DASHES = "-----";
   private static final CharMatcher FILLING = CharMatcher.whitespace().or(CharMatcher.is('='));
   private static final CharMatcher LINE_BREAK = CharMatcher.anyOf("\r\n");
-  private static final Set<String> PKCS7_LABELS = Set.of("PKCS7", "PKCS #7 SIGNED DATA", "CMS");
 
   /** Matches a comment line up to its last BEGIN marker, also after a byte-order mark. */
   private static final Pattern COMMENTED_BEGIN =
-      Pattern.compile("(?m)^[\\xEF\\xBB\\xBF\\xFE\\xFF \\t]*+(#|;|//).*-----BEGIN ");
+      Pattern.compile(
+          "(?<![^\\r\\n])[\\xEF\\xBB\\xBF\\xFE\\xFF \\t]*+(#|;|//)[^\\r\\n]*-----BEGIN ");
 
   /** The words after BEGIN, such as "CERTIFICATE". In a damaged file, they may contain a key. */
   private final String label;
@@ -59,8 +58,8 @@ final class PemBlock {
 
   /**
    * Returns the blocks of a file that the operator has not disabled. A block is disabled if it
-   * begins in a comment, or if it is indented in an otherwise regular list of certificates. OpenSSL
-   * skips such a block too.
+   * begins in a comment, or if it is indented and the unindented blocks are all certificates with
+   * aligned markers.
    */
   static List<PemBlock> enabledIn(byte[] content) {
     List<PemBlock> blocks = split(COMMENTED_BEGIN.matcher(text(content)).replaceAll("# "));
@@ -88,7 +87,7 @@ final class PemBlock {
   }
 
   boolean hasCertificates() {
-    return label.endsWith("CERTIFICATE") || PKCS7_LABELS.contains(label);
+    return label.endsWith("CERTIFICATE") || label.equals("PKCS7");
   }
 
   boolean isPrivateKey() {

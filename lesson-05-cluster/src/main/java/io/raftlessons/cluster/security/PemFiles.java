@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.security;
 
+import com.google.common.primitives.Bytes;
 import io.raftlessons.cluster.config.ConfigException;
 import io.raftlessons.cluster.config.SecurityFiles;
 import io.raftlessons.runtime.Reasons;
@@ -41,26 +42,29 @@ final class PemFiles {
   private static final String PKCS8 = "PRIVATE KEY";
   private static final Base64.Encoder LINES = Base64.getMimeEncoder(64, new byte[] {'\n'});
 
+  /** The first bytes of a certificate in DER. No text in UTF-8 contains this pair. */
+  private static final byte[] DER_START = {0x30, (byte) 0x82};
+
   private PemFiles() {}
 
   /**
-   * Reads the certificates of a file, which must contain at least one and may contain keys. Leaves
-   * out those that {@link PemBlock#enabledIn} takes for disabled.
+   * Reads the certificates of a file, which must contain at least one and may contain keys. Skips
+   * the certificates that are {@linkplain PemBlock#enabledIn disabled}.
    */
   static X509Certificate[] certificates(Path file) {
     byte[] content = SecurityFiles.read(file);
-    // The JDK gets no text, because it would also trust a certificate that is disabled.
+    // The JDK's PEM parser would trust a disabled certificate, so the JDK receives only DER.
     Collection<? extends Certificate> found =
         PemBlock.allIn(content).isEmpty()
             ? certificatesOfDer(file, content)
-            : certificatesOfBlocks(file, PemBlock.enabledIn(content));
+            : certificatesOfBlocks(file, content);
     if (found.isEmpty()) {
       throw new ConfigException(file + " contains no certificate");
     }
     return found.toArray(X509Certificate[]::new);
   }
 
-  /** Parses certificates or PKCS#7 in the encoding DER. */
+  /** Parses DER-encoded certificates or PKCS#7. */
   private static Collection<? extends Certificate> parseCertificates(byte[] content)
       throws CertificateException {
     try {
@@ -82,29 +86,43 @@ final class PemFiles {
     }
   }
 
-  private static List<Certificate> certificatesOfBlocks(Path file, List<PemBlock> blocks) {
+  private static List<Certificate> certificatesOfBlocks(Path file, byte[] content) {
+    if (Bytes.indexOf(content, DER_START) >= 0) {
+      throw new ConfigException(
+          file
+              + " mixes PEM and DER. To convert a certificate from DER:"
+              + " openssl x509 -inform DER -in OLD -out NEW");
+    }
+    List<PemBlock> blocks = PemBlock.enabledIn(content);
     if (blocks.isEmpty()) {
       throw new ConfigException(
           file
               + " has BEGIN only in lines that start with #, ; or //, which are comments. Start a"
-              + " new line before each certificate that you need");
+              + " new line before each certificate that you need, or remove its comment signs");
     }
     List<Certificate> found = new ArrayList<>();
-    try {
-      for (PemBlock block : blocks) {
-        if (block.label().equals("TRUSTED CERTIFICATE")) {
-          throw new IOException(
-              "it has trust settings, which 'openssl x509 -in OLD -out NEW' drops");
-        } else if (block.hasCertificates()) {
-          found.addAll(parseCertificates(block.decode()));
+    for (PemBlock block : blocks) {
+      try {
+        found.addAll(block.isPrivateKey() ? List.of() : parseCertificates(block.decode()));
+      } catch (IOException | CertificateException e) {
+        // Tools use many labels for certificates. A block with an unknown label may also be
+        // something else, such as a revocation list.
+        if (block.hasCertificates()) {
+          throw unreadable(file, found.size() + 1, block, e);
         }
       }
-    } catch (IOException | CertificateException e) {
-      throw new ConfigException(
-          "cannot read certificate %s in %s: %s. Replace that certificate or remove it"
-              .formatted(found.size() + 1, file, Reasons.of(e)));
     }
     return found;
+  }
+
+  private static ConfigException unreadable(Path file, int number, PemBlock block, Exception e) {
+    String reason =
+        block.label().equals("TRUSTED CERTIFICATE")
+            ? "it has trust settings, which 'openssl x509 -in OLD -out NEW' drops"
+            : Reasons.of(e);
+    return new ConfigException(
+        "cannot read certificate %s in %s: %s. Replace that certificate or remove it"
+            .formatted(number, file, reason));
   }
 
   private static void refusePkcs12(Path file, byte[] content) {

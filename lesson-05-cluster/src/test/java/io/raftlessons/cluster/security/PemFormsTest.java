@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Named.named;
 
+import com.google.common.primitives.Bytes;
 import io.raftlessons.cluster.security.CertificateAuthority.Identity;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -25,7 +26,9 @@ import java.time.Instant;
 import java.util.Date;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.bouncycastle.asn1.DERSequence;
 import org.bouncycastle.asn1.sec.SECObjectIdentifiers;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.jcajce.provider.asymmetric.ec.KeyPairGeneratorSpi;
@@ -131,7 +134,7 @@ class PemFormsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"#", "  ## ", "; ", "// ", "# old: "})
+  @ValueSource(strings = {"#", "  ## ", "; ", "// ", "# old: ", "# Åland: "})
   void certificateWhoseFirstLineIsCommentedOutIsNeverTrusted(String comment) throws IOException {
     assertThat(PemFiles.certificates(saved(own + comment + issuer))).containsExactly(chain[0]);
     assertThat(PemFiles.certificates(saved(comment + issuer + own))).containsExactly(chain[0]);
@@ -168,6 +171,21 @@ class PemFormsTest {
     String comment = "# Each block starts with -----BEGIN CERTIFICATE-----\n";
     assertThat(PemFiles.certificates(saved(own + comment + issuer))).containsExactly(chain);
     assertThat(PemFiles.certificates(saved("\uFEFF# " + issuer + own))).containsExactly(chain[0]);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"CA CERT", "certificate", "CERTIFICATE CHAIN", "TRUSTED CERTIFICATE"})
+  void certificateIsReadUnderAnyLabel(String label) throws IOException {
+    String other = PemFiles.text("X509 CRL", new byte[9]);
+    assertThat(PemFiles.certificates(saved(own.replace("CERTIFICATE", label) + other + issuer)))
+        .containsExactly(chain);
+  }
+
+  @Test
+  void mixtureOfPemAndDerIsRefusedWithTheCommandThatConvertsIt() throws Exception {
+    Path file = saved(Bytes.concat(own.getBytes(UTF_8), chain[1].getEncoded()));
+    assertThatThrownBy(() -> PemFiles.certificates(file))
+        .hasMessageContaining("openssl x509 -inform DER");
   }
 
   @Test
@@ -218,8 +236,10 @@ class PemFormsTest {
   }
 
   @Test
-  void certificateWithTrustSettingsIsRefusedWithTheCommandThatConvertsIt() {
-    String trusted = issuer.replace("CERTIFICATE", "TRUSTED CERTIFICATE");
+  void certificateWithTrustSettingsIsRefusedWithTheCommandThatConvertsIt() throws Exception {
+    byte[] settings = new DERSequence(new DERSequence(KeyPurposeId.id_kp_serverAuth)).getEncoded();
+    String trusted =
+        PemFiles.text("TRUSTED CERTIFICATE", Bytes.concat(chain[1].getEncoded(), settings));
     assertThatThrownBy(() -> PemFiles.certificates(saved(key + trusted)))
         .hasMessageContaining("openssl x509");
   }
