@@ -22,9 +22,4 @@ export LAB_USER_DIRECTORY="$PWD"
 CDPATH='' cd "$1" || exit 1
 shift
 has_launcher || compile_launcher
-# Without a locale, as in a container, Java would write '?' for each character outside of ASCII.
-encodings=
-[ -t 1 ] || encodings=-Dstdout.encoding=UTF-8
-[ -t 2 ] || encodings="$encodings -Dstderr.encoding=UTF-8"
-# shellcheck disable=SC2086 # $encodings contains several options.
-exec "$java" $encodings @target/lab/java.args io.raftlessons.course.lab.launcher.Launcher "$@"
+exec "$java" @target/lab/java.args io.raftlessons.course.lab.launcher.Launcher "$@"

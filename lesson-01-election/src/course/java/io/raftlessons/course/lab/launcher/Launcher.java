@@ -41,6 +41,7 @@ public final class Launcher {
   private Launcher() {}
 
   public static void main(String[] args) throws Throwable {
+    OutputEncoding.choose();
     try {
       System.exit(new Launcher().run(List.of(args)));
     } catch (LaunchException e) {

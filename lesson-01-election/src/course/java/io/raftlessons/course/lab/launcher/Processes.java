@@ -13,9 +13,7 @@ final class Processes {
   static ProcessBuilder java(Path directory, List<String> args) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    for (String encoding : List.of("stdout.encoding", "stderr.encoding")) {
-      command.add("-D" + encoding + "=" + System.getProperty(encoding));
-    }
+    command.addAll(OutputEncoding.options());
     command.addAll(args);
     return new ProcessBuilder(command).directory(directory.toFile()).inheritIO();
   }
