@@ -40,6 +40,7 @@ public final class LocalCluster implements AutoCloseable {
           "-XX:TieredStopAtLevel=1",
           "-ea",
           "-Dfile.encoding=UTF-8",
+          "-Dstdout.encoding=UTF-8",
           "-Dstderr.encoding=UTF-8",
           "--enable-native-access=ALL-UNNAMED"); // for Netty, or JDK 24 and later warn
 

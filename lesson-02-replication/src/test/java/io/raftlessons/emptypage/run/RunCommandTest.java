@@ -59,7 +59,7 @@ class RunCommandTest {
     // A request can time out during an election on a busy machine, so each read is typed twice.
     String get = "get color\nget color\n";
     String typed =
-        "put color light blue\ncut\nstatus\nheal\nkill\n"
+        "put color bleu pâle\ncut\nstatus\nheal\nkill\n"
             + get
             + "saved\nstart\nkill\n"
             + get
@@ -72,7 +72,7 @@ class RunCommandTest {
             "s0 has saved term",
             "s1 has saved term",
             "s2 has saved term",
-            ": \"PUT color light blue\" of term");
+            ": \"PUT color bleu pâle\" of term");
     assertThat(text)
         .containsSubsequence(
             "is the leader of term",
@@ -82,10 +82,10 @@ class RunCommandTest {
             ", is cut off",
             "is connected again",
             "was killed",
-            "answers: light blue",
+            "answers: bleu pâle",
             "runs at",
             "was killed",
-            "answers: light blue");
+            "answers: bleu pâle");
     assertThat(
             Pattern.compile("process (\\d+)")
                 .matcher(text)
