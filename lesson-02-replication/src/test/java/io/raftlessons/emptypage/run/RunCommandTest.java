@@ -72,7 +72,8 @@ class RunCommandTest {
             "s0 has saved term",
             "s1 has saved term",
             "s2 has saved term",
-            ": \"PUT color bleu pâle\" of term");
+            ": \"PUT color bleu pâle\" of term")
+        .doesNotContainPattern("bleu p(?!âle)");
     assertThat(text)
         .containsSubsequence(
             "is the leader of term",
