@@ -2,6 +2,7 @@ package io.raftlessons.course.lab.launcher;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.Console;
 import java.io.PrintStream;
 import java.util.List;
 
@@ -14,7 +15,8 @@ final class OutputEncoding {
    * which lacks most characters on Windows and in a container without a locale.
    */
   static void choose() {
-    if (System.console() == null) {
+    Console console = System.console();
+    if (console == null || !console.isTerminal()) {
       System.setOut(new PrintStream(System.out, true, UTF_8));
       System.setErr(new PrintStream(System.err, true, UTF_8));
     }
