@@ -33,8 +33,8 @@ final class PemBlock {
   /** The text between the two markers; empty if a marker is incomplete. */
   private final String body;
 
-  /** Whether both markers are at the start of a line. */
-  private final boolean isAligned;
+  /** Whether both markers are at the start of a line, and have the same label. */
+  private final boolean isRegular;
 
   /** Whether neither marker is at the start of a line, as in a block that is indented or quoted. */
   private final boolean isIndented;
@@ -43,7 +43,8 @@ final class PemBlock {
     List<String> parts = Splitter.on(DASHES).limit(3).splitToList(afterBegin);
     label = parts.get(0);
     body = parts.size() == 3 ? parts.get(1) : "";
-    isAligned = endsLine(beforeBegin) && endsLine(body);
+    boolean hasSameEnd = parts.getLast().startsWith("END " + label + DASHES);
+    isRegular = endsLine(beforeBegin) && endsLine(body) && hasSameEnd;
     isIndented = !endsLine(beforeBegin) && !endsLine(body);
   }
 
@@ -56,18 +57,9 @@ final class PemBlock {
     return split(text(content));
   }
 
-  /**
-   * Returns the blocks of a file that the operator has not disabled. A block is disabled if it
-   * begins in a comment, or if it is indented and the unindented blocks are all certificates with
-   * aligned markers.
-   */
-  static List<PemBlock> enabledIn(byte[] content) {
-    List<PemBlock> blocks = split(COMMENTED_BEGIN.matcher(text(content)).replaceAll("# "));
-    List<PemBlock> unindented = blocks.stream().filter(block -> !block.isIndented).toList();
-    boolean isRegularList =
-        !unindented.isEmpty()
-            && unindented.stream().allMatch(block -> block.isAligned && block.hasCertificates());
-    return isRegularList ? unindented : blocks;
+  /** Returns the blocks of a file that do not begin in a comment line. */
+  static List<PemBlock> uncommentedIn(byte[] content) {
+    return split(COMMENTED_BEGIN.matcher(text(content)).replaceAll("# "));
   }
 
   private static String text(byte[] content) {
@@ -84,6 +76,14 @@ final class PemBlock {
 
   String label() {
     return label;
+  }
+
+  boolean isRegular() {
+    return isRegular;
+  }
+
+  boolean isIndented() {
+    return isIndented;
   }
 
   boolean hasCertificates() {

@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.security;
 
-import com.google.common.primitives.Bytes;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.raftlessons.cluster.config.ConfigException;
 import io.raftlessons.cluster.config.SecurityFiles;
 import io.raftlessons.runtime.Reasons;
@@ -29,6 +30,7 @@ import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.pkcs.Pfx;
 import org.bouncycastle.openssl.PEMKeyPair;
@@ -42,14 +44,14 @@ final class PemFiles {
   private static final String PKCS8 = "PRIVATE KEY";
   private static final Base64.Encoder LINES = Base64.getMimeEncoder(64, new byte[] {'\n'});
 
-  /** The first bytes of a certificate in DER. No text in UTF-8 contains this pair. */
-  private static final byte[] DER_START = {0x30, (byte) 0x82};
+  /** Matches the first bytes of a DER-encoded certificate or PKCS#7. */
+  private static final Pattern DER_START = Pattern.compile("(?s)0\\x82..(0\\x82|\\x06\\x09)");
 
   private PemFiles() {}
 
   /**
-   * Reads the certificates of a file, which must contain at least one and may contain keys. Skips
-   * the certificates that are {@linkplain PemBlock#enabledIn disabled}.
+   * Reads the certificates of a file, which must contain at least one and may contain keys. Skips a
+   * certificate that is commented out.
    */
   static X509Certificate[] certificates(Path file) {
     byte[] content = SecurityFiles.read(file);
@@ -87,42 +89,60 @@ final class PemFiles {
   }
 
   private static List<Certificate> certificatesOfBlocks(Path file, byte[] content) {
-    if (Bytes.indexOf(content, DER_START) >= 0) {
+    if (DER_START.matcher(new String(content, ISO_8859_1)).find()) {
       throw new ConfigException(
           file
               + " mixes PEM and DER. To convert a certificate from DER:"
               + " openssl x509 -inform DER -in OLD -out NEW");
     }
-    List<PemBlock> blocks = PemBlock.enabledIn(content);
+    List<PemBlock> blocks = PemBlock.uncommentedIn(content);
     if (blocks.isEmpty()) {
       throw new ConfigException(
           file
               + " has BEGIN only in lines that start with #, ; or //, which are comments. Start a"
               + " new line before each certificate that you need, or remove its comment signs");
     }
-    List<Certificate> found = new ArrayList<>();
-    for (PemBlock block : blocks) {
-      try {
-        found.addAll(block.isPrivateKey() ? List.of() : parseCertificates(block.decode()));
-      } catch (IOException | CertificateException e) {
-        // Tools use many labels for certificates. A block with an unknown label may also be
-        // something else, such as a revocation list.
-        if (block.hasCertificates()) {
-          throw unreadable(file, found.size() + 1, block, e);
-        }
-      }
-    }
-    return found;
+    return certificatesOfRegularList(blocks).orElseGet(() -> certificatesByLabel(file, blocks));
   }
 
-  private static ConfigException unreadable(Path file, int number, PemBlock block, Exception e) {
-    String reason =
-        block.label().equals("TRUSTED CERTIFICATE")
-            ? "it has trust settings, which 'openssl x509 -in OLD -out NEW' drops"
-            : Reasons.of(e);
-    return new ConfigException(
-        "cannot read certificate %s in %s: %s. Replace that certificate or remove it"
-            .formatted(number, file, reason));
+  /**
+   * Returns the certificates of the unindented blocks, under any label; empty unless all those
+   * blocks are regular certificates. Other programs skip an indented block in such a list, so an
+   * operator may have indented a certificate to disable it.
+   */
+  private static Optional<List<Certificate>> certificatesOfRegularList(List<PemBlock> blocks) {
+    List<PemBlock> unindented = blocks.stream().filter(block -> !block.isIndented()).toList();
+    if (unindented.isEmpty() || !unindented.stream().allMatch(PemBlock::isRegular)) {
+      return Optional.empty();
+    }
+    List<Certificate> found = new ArrayList<>();
+    try {
+      for (PemBlock block : unindented) {
+        found.addAll(parseCertificates(block.decode()));
+      }
+    } catch (IOException | CertificateException otherObjectOrDamage) {
+      return Optional.empty();
+    }
+    return Optional.of(found);
+  }
+
+  private static List<Certificate> certificatesByLabel(Path file, List<PemBlock> blocks) {
+    List<Certificate> found = new ArrayList<>();
+    try {
+      for (PemBlock block : blocks) {
+        if (block.label().equals("TRUSTED CERTIFICATE")) {
+          throw new IOException(
+              "it has trust settings, which 'openssl x509 -in OLD -out NEW' drops");
+        } else if (block.hasCertificates()) {
+          found.addAll(parseCertificates(block.decode()));
+        }
+      }
+    } catch (IOException | CertificateException e) {
+      throw new ConfigException(
+          "cannot read certificate %s in %s: %s. Replace that certificate or remove it"
+              .formatted(found.size() + 1, file, Reasons.of(e)));
+    }
+    return found;
   }
 
   private static void refusePkcs12(Path file, byte[] content) {

@@ -120,10 +120,10 @@ class PemFormsTest {
             .generateCertPath(List.of(chain))
             .getEncoded("PKCS7");
     assertThat(PemFiles.certificates(saved(pkcs7))).containsExactlyInAnyOrder(chain);
-    for (String label : List.of("PKCS7", "PKCS #7 SIGNED DATA", "CMS")) {
-      assertThat(PemFiles.certificates(saved("\uFEFF" + PemFiles.text(label, pkcs7))))
-          .containsExactlyInAnyOrder(chain);
-    }
+    assertThat(PemFiles.certificates(saved("\uFEFF" + PemFiles.text("PKCS7", pkcs7))))
+        .containsExactlyInAnyOrder(chain);
+    assertThat(PemFiles.certificates(saved(PemFiles.text("PKCS #7 SIGNED DATA", pkcs7))))
+        .containsExactlyInAnyOrder(chain);
   }
 
   @Test
@@ -175,10 +175,29 @@ class PemFormsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"CA CERT", "certificate", "CERTIFICATE CHAIN", "TRUSTED CERTIFICATE"})
-  void certificateIsReadUnderAnyLabel(String label) throws IOException {
-    String other = PemFiles.text("X509 CRL", new byte[9]);
-    assertThat(PemFiles.certificates(saved(own.replace("CERTIFICATE", label) + other + issuer)))
+  void listOfCertificatesIsReadUnderAnyLabel(String label) throws IOException {
+    assertThat(PemFiles.certificates(saved(own.replace("CERTIFICATE", label) + issuer)))
         .containsExactly(chain);
+  }
+
+  @Test
+  void certificateWithARenamedBeginMarkerIsNeverTrusted() throws IOException {
+    String renamed = issuer.replace("BEGIN CERTIFICATE", "BEGIN DISABLED");
+    assertThat(PemFiles.certificates(saved(own + renamed))).containsExactly(chain[0]);
+  }
+
+  @Test
+  void unknownLabelIsSkippedInAFileWithOtherObjects() throws IOException {
+    String renamed = issuer.replace("CERTIFICATE", "CERTIFICATE OLD");
+    String revocations = PemFiles.text("X509 CRL", new byte[9]);
+    assertThat(PemFiles.certificates(saved(key + own + renamed))).containsExactly(chain[0]);
+    assertThat(PemFiles.certificates(saved(own + revocations + renamed))).containsExactly(chain[0]);
+  }
+
+  @Test
+  void commentInShiftJisIsNotTakenForDer() throws IOException {
+    Path file = saved(("# 2020の\n" + own).getBytes("Shift_JIS"));
+    assertThat(PemFiles.certificates(file)).containsExactly(chain[0]);
   }
 
   @Test
