@@ -50,6 +50,7 @@ public abstract class AbstractSnapshots implements Snapshots, LogListener {
   private final SnapshotConfig bounds;
   private final Electorate electorate;
   private final LogRetention retention;
+  private final SnapshotSupplyCheck supply;
   protected final Replication replication;
   protected final Membership membership;
 
@@ -79,6 +80,7 @@ public abstract class AbstractSnapshots implements Snapshots, LogListener {
     this.replication = replication;
     this.membership = membership;
     retention = new LogRetention(config, bounds, replication);
+    supply = new SnapshotSupplyCheck(config, electorate, replication, outgoing);
   }
 
   // A message arrives
@@ -149,6 +151,7 @@ public abstract class AbstractSnapshots implements Snapshots, LogListener {
       if (latest.equals(meta)) {
         step.emit(new TakeAnother());
         sending.beginAnew(step.now());
+        supply.readFailed(step, to, meta);
       } else {
         sending.replaceBy(latest);
       }

@@ -47,6 +47,9 @@ final class Outgoing {
 
   private int failures;
 
+  /** How often this server could not read the snapshot {@link #meta}. */
+  private int failedReads;
+
   /**
    * Whether a chunk was sent in this attempt. If so, {@link #begunAt} is the time of the first one.
    */
@@ -125,6 +128,7 @@ final class Outgoing {
    * it.
    */
   void beginAnew(long now) {
+    failedReads++;
     continueAt(0);
     questionIsOpen = true;
     state = State.ASKED;
@@ -160,6 +164,10 @@ final class Outgoing {
     return failures;
   }
 
+  int failedReads() {
+    return failedReads;
+  }
+
   /**
    * Replaces this snapshot by a newer one, which is sent from its beginning. Its first chunk is
    * read without delay, because the store may soon delete this one too.
@@ -168,6 +176,7 @@ final class Outgoing {
     meta = newer;
     continueAt(0);
     state = State.DUE;
+    failedReads = 0;
   }
 
   /**

@@ -511,6 +511,15 @@ final class SnapshotsFixture {
         message(follower, core.currentTerm(), Envelope.newBuilder().setAppendEntriesReply(reply)));
   }
 
+  /** Lets a follower with an empty log refuse the first entries of a new leader. */
+  void refusesEntries(String follower) {
+    AppendEntriesReply.Builder reply =
+        AppendEntriesReply.newBuilder()
+            .setPrevLogIndex(replication.progress(follower).nextIndex() - 1);
+    receive(
+        message(follower, core.currentTerm(), Envelope.newBuilder().setAppendEntriesReply(reply)));
+  }
+
   private Effects keep(Effects next) {
     next.of(SaveHardState.class).forEach(save -> hardState = save.state());
     unsynced.addAll(next.of(LogWrite.WriteLog.class));

@@ -30,6 +30,17 @@ class SubmitSimulationTest {
     assertThat(reach.of("server stopped because a snapshot is missing")).isPositive();
   }
 
+  /**
+   * In this seed, a new leader has a damaged snapshot and a database that is ahead of its commit
+   * index. The leader can commit nothing without a follower that needs a snapshot.
+   */
+  @Test
+  void groupCommitsAgainAfterItsLeaderCannotReplaceADamagedSnapshot() {
+    SimBatch batch = new SimBatch(SnapshotScenario.withSubmit(SnapshotParts.all()), "", line -> {});
+    ReachCounters reach = batch.run(833_320_534_122L, 1, 0, System::nanoTime).reach();
+    assertThat(reach.of("fault: snapshot damaged")).isPositive();
+  }
+
   private static void assertSituationsWereReached(ReachCounters reach) {
     assertThat(
             List.of(
