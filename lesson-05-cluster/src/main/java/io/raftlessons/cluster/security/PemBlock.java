@@ -22,10 +22,13 @@ final class PemBlock {
   private static final CharMatcher FILLING = CharMatcher.whitespace().or(CharMatcher.is('='));
   private static final CharMatcher LINE_BREAK = CharMatcher.anyOf("\r\n");
 
-  /** Matches a comment line up to its last BEGIN marker, also after a byte-order mark. */
-  private static final Pattern COMMENTED_BEGIN =
-      Pattern.compile(
-          "(?<![^\\r\\n])[\\xEF\\xBB\\xBF\\xFE\\xFF \\t]*+(#|;|//)[^\\r\\n]*-----BEGIN ");
+  /** The expression for a comment up to its last BEGIN marker, also after a byte-order mark. */
+  private static final String COMMENT =
+      "[\\xEF\\xBB\\xBF\\xFE\\xFF \\t]*+(#|;|//)[^\\r\\n]*-----BEGIN ";
+
+  private static final Pattern COMMENTED_BEGIN = Pattern.compile("(?<![^\\r\\n])" + COMMENT);
+  private static final Pattern COMMENT_AFTER_END =
+      Pattern.compile("-----END [^\\r\\n-]*+-----" + COMMENT + "(?![A-Z ]*PRIVATE KEY)");
 
   /** The words after BEGIN, such as "CERTIFICATE". In a damaged file, they may contain a key. */
   private final String label;
@@ -59,7 +62,19 @@ final class PemBlock {
 
   /** Returns the blocks of a file that do not begin in a comment line. */
   static List<PemBlock> uncommentedIn(byte[] content) {
-    return split(COMMENTED_BEGIN.matcher(text(content)).replaceAll("# "));
+    return split(uncommentedText(content));
+  }
+
+  /**
+   * Returns whether a comment follows an END marker, and a block other than a key begins in that
+   * line. The block may be part of the comment, or the comment may have lost its line break.
+   */
+  static boolean hasAmbiguousComment(byte[] content) {
+    return COMMENT_AFTER_END.matcher(uncommentedText(content)).find();
+  }
+
+  private static String uncommentedText(byte[] content) {
+    return COMMENTED_BEGIN.matcher(text(content)).replaceAll("# ");
   }
 
   private static String text(byte[] content) {

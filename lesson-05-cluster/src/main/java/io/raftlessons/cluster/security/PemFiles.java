@@ -95,6 +95,13 @@ final class PemFiles {
               + " mixes PEM and DER. To convert a certificate from DER:"
               + " openssl x509 -inform DER -in OLD -out NEW");
     }
+    if (PemBlock.hasAmbiguousComment(content)) {
+      throw new ConfigException(
+          file
+              + " has a comment between END and BEGIN in one line, so it is unclear whether the"
+              + " next block is commented out. Start a new line before that block if you need it,"
+              + " and otherwise delete it");
+    }
     List<PemBlock> blocks = PemBlock.uncommentedIn(content);
     if (blocks.isEmpty()) {
       throw new ConfigException(

@@ -140,6 +140,27 @@ class PemFormsTest {
     assertThat(PemFiles.certificates(saved(comment + issuer + own))).containsExactly(chain[0]);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"#", "  ## ", "; ", "// ", "# old: ", "\uFEFF# "})
+  void commentBetweenTwoMarkersOfOneLineIsRefused(String comment) throws IOException {
+    String joined = own.strip() + comment + issuer;
+    for (Path file : List.of(saved(joined), saved(joined.replace('\n', ' ')))) {
+      assertThatThrownBy(() -> PemFiles.certificates(file))
+          .hasMessageContainingAll("a comment between END and BEGIN", "Start a new line");
+    }
+  }
+
+  @Test
+  void commentBeforeTheKeyOfAFlattenedFileIsIgnored() throws IOException {
+    assertHasKeyAndChain(saved((own + issuer + "# The key\n" + key).replace('\n', ' ')));
+  }
+
+  @Test
+  void commentAfterAnEndMarkerEndsWithItsLine() throws IOException {
+    assertThat(PemFiles.certificates(saved(own.strip() + "# The CA\n" + issuer)))
+        .containsExactly(chain);
+  }
+
   @Test
   void certificateThatIsCommentedOutInUtf16IsNeverTrusted() throws IOException {
     Path file = saved(("\uFEFF# " + issuer + own + "# " + issuer).getBytes(UTF_16LE));
