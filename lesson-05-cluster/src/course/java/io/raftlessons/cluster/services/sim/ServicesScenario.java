@@ -13,6 +13,7 @@ import io.raftlessons.cluster.raft.SharedTransport;
 import io.raftlessons.cluster.router.Router;
 import io.raftlessons.cluster.services.ServiceCommands;
 import io.raftlessons.cluster.services.calls.ServiceCalls;
+import io.raftlessons.cluster.services.machine.Invocation;
 import io.raftlessons.cluster.services.machine.Limits;
 import io.raftlessons.cluster.services.machine.Placement;
 import io.raftlessons.cluster.services.machine.ServiceMachine;
@@ -70,6 +71,9 @@ import java.util.stream.Stream;
 public final class ServicesScenario implements Scenario {
   private static final long MILLI = 1_000_000;
   private static final long LIVENESS_BOUND = 120_000 * MILLI;
+
+  /** The longest delay of a call that the journals have refused, according to the manual. */
+  private static final long LONGEST_RETRY_DELAY = 60_000 * MILLI;
 
   private final SuspensionRules.Factory rules;
 
@@ -324,7 +328,7 @@ public final class ServicesScenario implements Scenario {
         playFaults();
       }
       clients.stop();
-      finish("calls", () -> registered && clients.allAnswered() && isIdle());
+      finishCalls();
       new FinalState(clients, failures, world).check(this::finish);
       if (limits.lacksOnlyMemory()) {
         register(deployments.patient());
@@ -410,11 +414,36 @@ public final class ServicesScenario implements Scenario {
 
     /** Waits for something that must happen when there are no faults. */
     private void finish(String what, BooleanSupplier condition) {
-      if (!world.runUntil(world.now() + LIVENESS_BOUND, condition)) {
+      finishBy(world.now() + LIVENESS_BOUND, what, condition);
+    }
+
+    /**
+     * Waits until the calls of the clients have ended. A partition that frees room wakes no call of
+     * another partition, so a call that still waits for room gets the time for its next retry.
+     */
+    private void finishCalls() {
+      BooleanSupplier haveEnded = () -> registered && clients.allAnswered() && isIdle();
+      long deadline = world.now() + LIVENESS_BOUND;
+      if (!world.runUntil(deadline, haveEnded) && hasCallWaitingForRoom()) {
+        world.reach().count("full: call needs a late retry");
+        deadline += LONGEST_RETRY_DELAY;
+      }
+      finishBy(deadline, "calls", haveEnded);
+    }
+
+    private void finishBy(long deadline, String what, BooleanSupplier condition) {
+      if (!world.runUntil(deadline, condition)) {
         throw new Violation(
             "EverythingEnds",
             what + " have not finished although all faults have ended:" + describe());
       }
+    }
+
+    private boolean hasCallWaitingForRoom() {
+      return servers.values().stream()
+          .flatMap(this::machinesOf)
+          .flatMap(machine -> machine.invocations(Integer.MAX_VALUE).stream())
+          .anyMatch(Invocation::waitsForRoom);
     }
 
     private String describe() {

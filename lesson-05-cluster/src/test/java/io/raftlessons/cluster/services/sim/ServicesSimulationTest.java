@@ -49,6 +49,11 @@ public class ServicesSimulationTest extends SimulationSuite {
   }
 
   @Test
+  void callEndsWithItsNextRetryAfterAnotherPartitionHasFreedRoom() {
+    runPinnedSeed(833_320_534_738L, "full: call needs a late retry");
+  }
+
+  @Test
   void firstCallsRunOnceAlthoughOutputsAreEvicted() {
     runPinnedSeed(17_000_450, "upgrade with calls");
     runPinnedSeed(17_001_350, "steps that have added");
