@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * machine are merged, up to the {@link MergeLimit}. Queries, views and snapshots reach the machine
  * between two batches.
  *
- * <p>Only the apply loop uses the fields. Their invariants hold between two tasks of that loop,
+ * <p>Only the apply loop changes the fields. Their invariants hold between two tasks of that loop,
  * until the machine has {@linkplain MachineGuard#hasEnded ended}.
  */
 final class Applier {
@@ -84,6 +84,9 @@ final class Applier {
    * unless a restore is incomplete or the machine is ahead of {@link #lastApplied}.
    */
   private final List<ViewRequest> views = new ArrayList<>();
+
+  /** The index of {@link #lastApplied} when a view last entered {@link #views}; -1 before that. */
+  private volatile long viewPostponedAt = -1;
 
   /**
    * The waiting reads, ordered by index, so that a read of an old index never waits for one of a
@@ -261,14 +264,27 @@ final class Applier {
 
   private void viewNow(ViewRequest request) {
     if (parts.isIncomplete()) {
-      views.add(request); // a snapshot here would let the log drop the first parts
+      postpone(request); // a snapshot here would let the log drop the first parts
       return;
     }
     if (cursor.isAheadOf(lastApplied.index())) {
-      views.add(request); // the view would contain commands after its index
+      postpone(request); // the view would contain commands after its index
       return;
     }
     guard.inspect(Kind.SNAPSHOT, () -> request.taken().accept(takeView()), request.failed());
+  }
+
+  private void postpone(ViewRequest request) {
+    views.add(request);
+    viewPostponedAt = lastApplied.index();
+  }
+
+  /**
+   * Returns whether a view was postponed until an entry after this index is applied. May be called
+   * on any thread.
+   */
+  boolean hasPostponedViewAt(long index) {
+    return viewPostponedAt == index;
   }
 
   private MachineView takeView() {

@@ -261,6 +261,29 @@ class ApplierTest {
     assertThat(kept).containsExactly("part 1", "view at 2");
   }
 
+  @Test
+  void viewThatWaitsOnlyForABusyMachineIsNotPostponed() {
+    snapshots = true;
+    applier.apply(List.of(entry(1, 1)));
+    view();
+    assertThat(applier.hasPostponedViewAt(1)).isFalse();
+    loop.runAll();
+    assertThat(kept).containsExactly("view at 1");
+    assertThat(applier.hasPostponedViewAt(1)).isFalse();
+  }
+
+  @Test
+  void viewInAnUnfinishedRestoreIsPostponedOnlyAtTheLastAppliedIndex() {
+    keepParts();
+    applier.apply(List.of(part(1)));
+    loop.runAll();
+    applier.parts().kept();
+    view();
+    loop.runAll();
+    assertThat(applier.hasPostponedViewAt(1)).isTrue();
+    assertThat(applier.hasPostponedViewAt(2)).isFalse();
+  }
+
   /** A failed command must not be skipped, so no later command may be applied either. */
   @Test
   void machineThatThrewAppliesNoFurtherCommands() {

@@ -151,11 +151,15 @@ public abstract class AbstractSnapshots implements Snapshots, LogListener {
       if (latest.equals(meta)) {
         step.emit(new TakeAnother());
         sending.beginAnew(step.now());
-        supply.readFailed(step, to, meta);
       } else {
         sending.replaceBy(latest);
       }
     }
+  }
+
+  @Override
+  public void replacementAwaitsCommit(Step step, String follower) {
+    supply.giveWayIfBlocked(step, follower);
   }
 
   @Override

@@ -173,10 +173,12 @@ final class Outgoing {
    * read without delay, because the store may soon delete this one too.
    */
   void replaceBy(SnapshotMeta newer) {
+    if (!newer.equals(meta)) {
+      failedReads = 0;
+    }
     meta = newer;
     continueAt(0);
     state = State.DUE;
-    failedReads = 0;
   }
 
   /**

@@ -113,8 +113,15 @@ final class SnapshotIo {
       readFailures.succeeded();
     } catch (Throwable e) {
       closeReading(load.to());
-      replica.answer(step -> snapshots.chunkMissing(step, load.to(), meta));
+      replica.answer(step -> reportMissing(step, load));
       readFailures.failed(e);
+    }
+  }
+
+  private void reportMissing(Step step, LoadChunk load) {
+    snapshots.chunkMissing(step, load.to(), load.meta());
+    if (replica.viewAwaitsCommit()) {
+      snapshots.replacementAwaitsCommit(step, load.to());
     }
   }
 

@@ -5,19 +5,19 @@ import io.raftlessons.core.RaftConfig;
 import io.raftlessons.core.Step;
 import io.raftlessons.election.Election;
 import io.raftlessons.replication.Replication;
-import io.raftlessons.wire.SnapshotMeta;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Lets a leader step down if its quorum waits for a snapshot that the leader cannot read. Usually
  * the leader takes another snapshot instead. But a durable machine that is ahead of the commit
- * index provides no snapshot before the next commit, and that commit waits for the follower.
+ * index provides no snapshot before the next commit, and that commit waits for the follower. An
+ * incomplete restore has the same effect.
  */
 final class SnapshotSupplyCheck {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotSupplyCheck.class);
 
-  /** Number of failed reads after which a leader stops waiting for its next snapshot. */
+  /** Number of failed reads after which a snapshot counts as unreadable. */
   private static final int MAX_FAILED_READS = 3;
 
   private final RaftConfig config;
@@ -37,19 +37,17 @@ final class SnapshotSupplyCheck {
   }
 
   /** Steps down if this leader can commit nothing, and another voter may be able to lead. */
-  void readFailed(Step step, String follower, SnapshotMeta meta) {
-    // After a commit in its own term, the leader's commit index has passed every checkpoint.
-    if (!isBlocked(follower) || replication.committedInOwnTerm(step)) {
+  void giveWayIfBlocked(Step step, String follower) {
+    if (!electorate.votes(follower) || !isBlocked(follower)) {
       return;
     }
     if (reachesQuorum(step) || !hasSuccessor(step)) {
       return;
     }
     LOG.warn(
-        "{} gives up leading, because it can commit nothing: it cannot read snapshot {}, which {}"
-            + " needs. Check the disk of this server",
+        "{} gives up leading, because it can commit nothing: it can neither read nor replace the"
+            + " snapshot for {}. Check the disk of this server",
         step.self(),
-        meta.getId(),
         follower);
     step.becomeFollower();
     step.tell(Election.class, election -> election.gaveWay(step));

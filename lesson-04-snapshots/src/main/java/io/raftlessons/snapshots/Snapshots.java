@@ -45,6 +45,11 @@ public interface Snapshots extends Part, PeerListener {
   void chunkMissing(Step step, String to, SnapshotMeta meta);
 
   /**
+   * Notes that the unreadable snapshot for a follower cannot be replaced before the next commit.
+   */
+  default void replacementAwaitsCommit(Step step, String follower) {}
+
+  /**
    * Notes that the bytes of a {@link SnapshotEffect.StoreChunk} are stored. After the last ones,
    * the snapshot is durable.
    */

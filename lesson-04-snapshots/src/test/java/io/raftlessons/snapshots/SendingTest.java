@@ -8,8 +8,6 @@ import static io.raftlessons.snapshots.SnapshotsFixture.start;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.core.CoreFixture;
-import io.raftlessons.core.Role;
-import io.raftlessons.core.Step;
 import io.raftlessons.course.Bugs;
 import io.raftlessons.course.Exercise;
 import io.raftlessons.course.HarmlessFailure;
@@ -29,8 +27,6 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how a leader sends a snapshot to a follower that is too far behind (Figure 13). */
 class SendingTest {
@@ -389,25 +385,6 @@ class SendingTest {
     f.step(s -> f.snapshots.chunkMissing(s, "s2", meta));
     assertThat(f.effects.of(TakeAnother.class)).isEmpty();
     assertThat(f.snapshots.sending()).containsEntry("s2", new Snapshots.Sending(another, 0));
-  }
-
-  /** While s3 answers, the leader has a quorum. Without s3, no other server could lead. */
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void newLeaderOfThreeKeepsLeadingWhileItsSnapshotIsUnreadable(boolean thirdServerAnswers) {
-    f.step(Step::becomeFollower);
-    f.lead();
-    f.refusesEntries("s2");
-    for (int attempt = 0; attempt < 5; attempt++) {
-      if (thirdServerAnswers) {
-        f.replies("s3", meta, 0, false);
-      }
-      f.replies("s2", meta, 3, false);
-      f.step(s -> f.snapshots.chunkMissing(s, "s2", meta));
-      f.only(TakeAnother.class);
-      f.pass(8 * PATIENCE);
-    }
-    assertThat(f.core.role()).isEqualTo(Role.LEADER);
   }
 
   /**

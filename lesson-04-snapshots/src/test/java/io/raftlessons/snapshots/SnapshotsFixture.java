@@ -111,6 +111,13 @@ final class SnapshotsFixture {
     return new SnapshotsFixture(BOUNDS, List.of(first));
   }
 
+  /** Returns the leader of four voters, which sends its snapshot to s2. */
+  static SnapshotsFixture leaderOfFour() {
+    Configuration four = Configurations.ofVoters(servers(4));
+    Entry first = configuration(1, 1).toBuilder().setData(four.toByteString()).build();
+    return new SnapshotsFixture(BOUNDS, List.of(first)).leadWithSnapshot(List.of("s3", "s4"));
+  }
+
   private SnapshotsFixture(SnapshotConfig bounds, List<Entry> entries) {
     RaftConfig config = RaftConfig.builder("s1").checkQuorum(false).build();
     InmemLogStore store = new InmemLogStore();
@@ -472,9 +479,13 @@ final class SnapshotsFixture {
    * answered yet, so it needs the snapshot.
    */
   SnapshotsFixture leadWithSnapshot() {
-    lead();
-    replicate("s3");
-    replicate("s3"); // includes the entry that records the disks
+    return leadWithSnapshot(List.of("s3"));
+  }
+
+  private SnapshotsFixture leadWithSnapshot(List<String> supporters) {
+    lead(supporters);
+    supporters.forEach(this::replicate);
+    supporters.forEach(this::replicate); // includes the entry that records the disks
     step(s -> replication.applied(s, log.lastIndex()));
     take();
     return this;
@@ -482,11 +493,18 @@ final class SnapshotsFixture {
 
   /** Starts an election and wins it with the vote of s3. */
   void lead() {
+    lead(List.of("s3"));
+  }
+
+  /** Starts an election and wins it with the votes of these servers. */
+  void lead(List<String> supporters) {
     step(s -> election.campaign(s, false));
     HardState state = hardState;
     step(s -> election.persisted(s, state));
     RequestVoteReply vote = RequestVoteReply.newBuilder().setGranted(true).build();
-    receive(message("s3", core.currentTerm(), Envelope.newBuilder().setRequestVoteReply(vote)));
+    for (String voter : supporters) {
+      receive(message(voter, core.currentTerm(), Envelope.newBuilder().setRequestVoteReply(vote)));
+    }
     expect("Its role", core.role(), Role.LEADER);
   }
 
