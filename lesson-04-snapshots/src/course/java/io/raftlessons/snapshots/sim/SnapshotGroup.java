@@ -380,9 +380,12 @@ final class SnapshotGroup implements SimGroup {
     return world.runUntil(now + OFFER_NANOS, () -> slow.lastRefusalAt() >= now - OFFER_NANOS);
   }
 
-  /** Waits until the others have committed {@code index} and have taken their snapshots. */
+  /**
+   * Waits until the others have committed {@code index} and have taken their snapshots. The
+   * snapshot of a leader includes that index, even if its state machine is slow.
+   */
   private void without(String late, long until, long index) {
-    if (!world.runUntil(until, () -> setting.logs().committed() >= index)) {
+    if (!world.runUntil(until, () -> hasLeaderHandedOut(index))) {
       throw new Violation("Liveness", "no write succeeds without " + late + ":" + world.describe());
     }
     calls.snapshotAllExcept(late, setting.members());
@@ -391,6 +394,10 @@ final class SnapshotGroup implements SimGroup {
     if (!world.runUntil(until, () -> calls.allAnswered(others))) {
       throw new Violation("Liveness", "a call for a snapshot gets no answer:" + world.describe());
     }
+  }
+
+  private boolean hasLeaderHandedOut(long index) {
+    return world.ids().stream().anyMatch(id -> leads(id) && setting.logs().handedOut(id) >= index);
   }
 
   private String dispensableFollower() {

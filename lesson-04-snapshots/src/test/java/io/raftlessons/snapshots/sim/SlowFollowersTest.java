@@ -50,6 +50,17 @@ class SlowFollowersTest {
     assertThat(run.world().reach().of("log kept during a catch-up")).isPositive();
   }
 
+  /** In this seed, the leader's state machine is far behind its commit index during the check. */
+  @Test
+  @Tag("slow")
+  void leaderWithASlowMachineShortensItsLog() {
+    Scenario.Run run =
+        SnapshotScenario.withSlowFollowers(SnapshotParts.all()).prepare(228_577_137_522L);
+    run.play();
+    assertThat(run.world().reach().of("log shortened although a follower waits for a snapshot"))
+        .isPositive();
+  }
+
   /** In this seed, a user restores a backup while one server's disk is full. */
   @Test
   @Tag("slow")
