@@ -111,7 +111,7 @@ final class SnapshotsFixture {
     return new SnapshotsFixture(BOUNDS, List.of(first));
   }
 
-  /** Returns the leader of four voters, which sends its snapshot to s2. */
+  /** Returns s1 as the leader of four voters. It has begun to send its snapshot to s2. */
   static SnapshotsFixture leaderOfFour() {
     Configuration four = Configurations.ofVoters(servers(4));
     Entry first = configuration(1, 1).toBuilder().setData(four.toByteString()).build();

@@ -22,7 +22,7 @@ final class PemBlock {
   private static final CharMatcher FILLING = CharMatcher.whitespace().or(CharMatcher.is('='));
   private static final CharMatcher LINE_BREAK = CharMatcher.anyOf("\r\n");
 
-  /** The expression for a comment up to its last BEGIN marker, also after a byte-order mark. */
+  /** Matches blanks or a byte-order mark, a comment sign, and the line up to its last BEGIN. */
   private static final String COMMENT =
       "[\\xEF\\xBB\\xBF\\xFE\\xFF \\t]*+(#|;|//)[^\\r\\n]*-----BEGIN ";
 
