@@ -26,9 +26,12 @@ final class PemBlock {
   private static final String COMMENT =
       "[\\xEF\\xBB\\xBF\\xFE\\xFF \\t]*+(#|;|//)[^\\r\\n]*-----BEGIN ";
 
+  /** Matches the label of a block with certificates. */
+  private static final String CERTIFICATES = "(?:[^-]*CERTIFICATE|PKCS7)";
+
   private static final Pattern COMMENTED_BEGIN = Pattern.compile("(?<![^\\r\\n])" + COMMENT);
   private static final Pattern COMMENT_AFTER_END =
-      Pattern.compile("-----END [^\\r\\n-]*+-----" + COMMENT + "(?![A-Z ]*PRIVATE KEY)");
+      Pattern.compile("-----END [^\\r\\n-]*+-----" + COMMENT + CERTIFICATES + DASHES);
 
   /** The words after BEGIN, such as "CERTIFICATE". In a damaged file, they may contain a key. */
   private final String label;
@@ -66,7 +69,7 @@ final class PemBlock {
   }
 
   /**
-   * Returns whether a comment follows an END marker, and a block other than a key begins in that
+   * Returns whether a comment follows an END marker, and a block with certificates begins in that
    * line. The block may be part of the comment, or the comment may have lost its line break.
    */
   static boolean hasAmbiguousComment(byte[] content) {
@@ -102,7 +105,7 @@ final class PemBlock {
   }
 
   boolean hasCertificates() {
-    return label.endsWith("CERTIFICATE") || label.equals("PKCS7");
+    return label.matches(CERTIFICATES);
   }
 
   boolean isPrivateKey() {

@@ -155,6 +155,21 @@ class PemFormsTest {
     assertHasKeyAndChain(saved((own + issuer + "# The key\n" + key).replace('\n', ' ')));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"EC PARAMETERS", "DH PARAMETERS", "CERTIFICATE REQUEST", "X509 CRL"})
+  void commentBeforeAnotherBlockOfAFlattenedFileIsIgnored(String label) throws IOException {
+    String other = "-----BEGIN %1$s-----\nBggqhkjOPQMBBw==\n-----END %1$s-----\n".formatted(label);
+    assertHasKeyAndChain(saved((own + issuer + "# The key\n" + other + key).replace('\n', ' ')));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"X509 CERTIFICATE", "PKCS7"})
+  void commentBeforeAnotherLabelOfCertificatesIsRefused(String label) throws IOException {
+    Path file = saved(own.strip() + "# " + issuer.replace("CERTIFICATE", label));
+    assertThatThrownBy(() -> PemFiles.certificates(file))
+        .hasMessageContaining("a comment between END and BEGIN");
+  }
+
   @Test
   void commentAfterAnEndMarkerEndsWithItsLine() throws IOException {
     assertThat(PemFiles.certificates(saved(own.strip() + "# The CA\n" + issuer)))
