@@ -26,8 +26,8 @@ final class PemBlock {
   private static final String COMMENT =
       "[\\xEF\\xBB\\xBF\\xFE\\xFF \\t]*+(#|;|//)[^\\r\\n]*-----BEGIN ";
 
-  /** Matches the label of a block with certificates. */
-  private static final String CERTIFICATES = "(?:[^-]*CERTIFICATE|PKCS7)";
+  /** Matches a label that ends with CERTIFICATE, or is PKCS7. Five dashes end a label. */
+  private static final String CERTIFICATES = "(?s:(?:(?!-----).)*+(?<=CERTIFICATE)|PKCS7)";
 
   private static final Pattern COMMENTED_BEGIN = Pattern.compile("(?<![^\\r\\n])" + COMMENT);
   private static final Pattern COMMENT_AFTER_END =

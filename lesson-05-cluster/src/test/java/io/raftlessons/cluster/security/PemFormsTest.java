@@ -163,11 +163,19 @@ class PemFormsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"X509 CERTIFICATE", "PKCS7"})
+  @ValueSource(strings = {"X509 CERTIFICATE", "ROOT-CA CERTIFICATE", "PKCS7"})
   void commentBeforeAnotherLabelOfCertificatesIsRefused(String label) throws IOException {
     Path file = saved(own.strip() + "# " + issuer.replace("CERTIFICATE", label));
     assertThatThrownBy(() -> PemFiles.certificates(file))
         .hasMessageContaining("a comment between END and BEGIN");
+  }
+
+  @Test
+  void certificateWhoseMarkersLackADashIsNotSkipped() throws IOException {
+    String damaged = issuer.replaceFirst("-\n", "\n").replace("-----END", "----END");
+    Path file = saved(own + damaged);
+    assertThatThrownBy(() -> PemFiles.certificates(file))
+        .hasMessageContaining("cannot read certificate 2");
   }
 
   @Test
