@@ -21,7 +21,7 @@ public final class DataDirectory implements Closeable {
   public static final int FORMAT = 1;
 
   /** The highest format that this version opens. */
-  private static final int LATEST_FORMAT = 8;
+  private static final int LATEST_FORMAT = 9;
 
   private static final int MAGIC = 0x52414644;
   private static final int VERSION = 1;

@@ -60,7 +60,7 @@ record StreamHeader(
    * The version of the log's content. It rises when servers of earlier versions would interpret
    * entries in another way. {@link VersionLimit} says which versions a server accepts.
    */
-  static final int CONTENT_VERSION = 10;
+  static final int CONTENT_VERSION = 11;
 
   private static final int MAX_ID_LENGTH = 128;
 

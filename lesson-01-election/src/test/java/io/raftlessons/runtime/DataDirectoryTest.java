@@ -81,7 +81,7 @@ class DataDirectoryTest {
 
   @Test
   void directoryOfAnotherFormatIsRefused() throws IOException {
-    for (int format : new int[] {0, 9}) {
+    for (int format : new int[] {0, 10}) {
       DirectoryIdentity other =
           DirectoryIdentity.newBuilder()
               .setFormat(format)
@@ -92,7 +92,7 @@ class DataDirectoryTest {
       assertThatIOException()
           .isThrownBy(this::open)
           .withMessageContaining("data/n1/identity has format " + format)
-          .withMessageContaining(format == 9 ? "newer release" : "older");
+          .withMessageContaining(format == 10 ? "newer release" : "older");
     }
   }
 

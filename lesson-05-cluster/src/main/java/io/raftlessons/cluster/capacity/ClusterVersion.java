@@ -145,10 +145,12 @@ public final class ClusterVersion {
   public Optional<String> warning() {
     RuleLevel now = level;
     String risk =
-        "the cluster keeps the rules of version %s, under which a workflow can lose its state and its promises early"
-            .formatted(now.version());
+        now.isAtLeast(RuleLevel.V0_20)
+            ? "a backlog of workflows can fill the cluster"
+            : "a workflow can lose its state and its promises early";
+    String rules = "the cluster keeps the rules of version " + now.version();
     return lastingObstacle
         .filter(why -> now != RuleLevel.LATEST)
-        .map(why -> why + ". Until then, " + risk);
+        .map(why -> why + ". Until then, " + rules + ", under which " + risk);
   }
 }

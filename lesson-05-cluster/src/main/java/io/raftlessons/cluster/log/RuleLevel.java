@@ -18,13 +18,14 @@ public enum RuleLevel {
   V0_8(8, 7, 5),
   V0_9(9, 8, 6),
   V0_17(17, 9, 7),
-  V0_20(20, 10, 8);
+  V0_20(20, 10, 8),
+  V0_21(21, 11, 9);
 
   /** The level that every member knows, because the transport refuses the nodes that lack it. */
   public static final RuleLevel INITIAL = V0_17;
 
   /** The level of this program. */
-  public static final RuleLevel LATEST = V0_20;
+  public static final RuleLevel LATEST = V0_21;
 
   private static final RuleLevel[] ALL = values();
 

@@ -306,12 +306,12 @@ class CapacityTest {
   void nodeThatHasNotAppliedTheVersionYetDoesNotLowerIt() {
     VirtualLoop clock = new VirtualLoop();
     Group raft = new Group();
-    raft.values.put(ClusterVersion.KEY, "\"0.20\"");
+    raft.values.put(ClusterVersion.KEY, "\"0.21\"");
 
     new ClusterVersion(raft, clock).raiseUnless(() -> Optional.of("node-3 does not answer"));
     clock.advance(31_000_000_000L);
 
-    assertThat(raft.values).containsEntry(ClusterVersion.KEY, "\"0.20\"");
+    assertThat(raft.values).containsEntry(ClusterVersion.KEY, "\"0.21\"");
   }
 
   @Test
@@ -332,7 +332,7 @@ class CapacityTest {
 
     clock.advance(11_000_000_000L);
     version.stored(raft.values.get(ClusterVersion.KEY));
-    assertThat(reached).containsExactly("0.20");
+    assertThat(reached).containsExactly("0.20", "0.21");
     assertThat(version.warning()).isEmpty();
   }
 

@@ -17,7 +17,8 @@ class RuleLevelTest {
     "V0_8, 08016008",
     "V0_9, 08016009",
     "V0_17, 08016011",
-    "V0_20, 08016014"
+    "V0_20, 08016014",
+    "V0_21, 08016015"
   })
   void eachLevelHasTheBytesThatItsReleaseStores(RuleLevel level, String hex) throws Exception {
     byte[] stored = HexFormat.of().parseHex(hex);

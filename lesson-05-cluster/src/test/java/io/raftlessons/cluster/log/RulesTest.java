@@ -17,7 +17,16 @@ class RulesTest {
 
   /** A rule that is added to a released level would change how its stored records replay. */
   @ParameterizedTest
-  @CsvSource({"V0_4, 6", "V0_5, 11", "V0_6, 15", "V0_7, 18", "V0_8, 26", "V0_9, 30", "V0_17, 35"})
+  @CsvSource({
+    "V0_4, 6",
+    "V0_5, 11",
+    "V0_6, 15",
+    "V0_7, 18",
+    "V0_8, 26",
+    "V0_9, 30",
+    "V0_17, 35",
+    "V0_20, 38"
+  })
   void releasedLevelKeepsItsNumberOfRules(RuleLevel level, int count) {
     assertThat(listOf(Rules.of(level))).hasSize(count);
   }
