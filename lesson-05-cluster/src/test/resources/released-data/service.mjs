@@ -1,5 +1,5 @@
 // The service that WriteReleasedData calls. ReleasedService plays its part in the test.
-// npm i @restatedev/restate-sdk; node service.mjs PORT (Node 22)
+// npm i @restatedev/restate-sdk; node service.mjs PORT (Node 26)
 import * as restate from "@restatedev/restate-sdk";
 
 const hang = () => new Promise(() => {});
@@ -47,9 +47,20 @@ const signup = restate.workflow({
   options: suspends,
 });
 
+const receipt = restate.workflow({
+  name: "Receipt",
+  handlers: {
+    run: async (ctx, sum) => {
+      ctx.set("sum", sum);
+      return sum;
+    },
+    total: (ctx) => ctx.get("sum"),
+  },
+});
+
 const vault = restate.service({
   name: "Vault",
   handlers: { open: restate.handlers.handler({ ingressPrivate: true, idempotencyRetention: { days: 3 } }, hang) },
 });
 
-restate.serve({ services: [tally, echo, signup, vault], port: Number(process.argv[2]) });
+restate.serve({ services: [tally, echo, signup, receipt, vault], port: Number(process.argv[2]) });

@@ -76,6 +76,7 @@ final class ReleasedService implements ServiceClient.Stream {
         answer(setState("sum", next), output(next), END);
       }
       case "echo", "slowEcho", "failingEcho" -> answer(output(input), END);
+      case "total" -> answer(output(Integer.toString(sum)), END);
       case "slowLength" -> answer(output(Integer.toString(input.length())), END);
       case "approve" -> answer(completePromise(1, "approval", input), output(input), END);
       default -> {} // The journal already has the command for whose result the handler waits.

@@ -104,6 +104,13 @@ class ReleasedServicesTest {
                   post("/Echo/slowLength", "long-" + name, "0", "200 " + LONG_INPUT_BYTES));
           assertThat(cluster.repeat(further)).containsExactlyElementsOf(further);
         }
+        if (hasFinishedWorkflows(data)) {
+          List<Exchange> finished =
+              List.of(
+                  attach("workflow/Receipt/" + name, "200 12"),
+                  post("/Receipt/" + name + "/total", "", "0", "200 12"));
+          assertThat(cluster.repeat(finished)).containsExactlyElementsOf(finished);
+        }
       }
     }
   }
@@ -112,6 +119,11 @@ class ReleasedServicesTest {
   private static boolean hasRetriesAndLongInputs(ReleasedData data) throws IOException {
     return data.answersOfServices().stream()
         .anyMatch(sent -> sent.path().equals("/Echo/failingEcho/send"));
+  }
+
+  /** Returns whether the data has finished workflows with state, as it does from 0.20.0 on. */
+  private static boolean hasFinishedWorkflows(ReleasedData data) throws IOException {
+    return data.answersOfServices().stream().anyMatch(sent -> sent.path().startsWith("/Receipt/"));
   }
 
   /** A request with a known idempotency key has the input 0, so a second invocation would show. */

@@ -52,7 +52,8 @@ final class WriteReleasedData {
         writer.write();
       }
     } finally {
-      writer.run("down");
+      // Without a running node, the command stops only S3, and fails for lack of a last upload.
+      writer.start("down").waitFor();
     }
     writer.archive();
     Files.writeString(writer.target.resolve("written.txt"), Instant.now() + "\n");
@@ -86,6 +87,7 @@ final class WriteReleasedData {
     call(1, "/Echo/echo", "ended-" + name, "1");
     call(2, "/Echo/slowEcho/send", "running-" + name, "2");
     call(3, "/Signup/" + name + "/run/send", "", "0");
+    call(2, "/Receipt/" + name + "/run", "", "12");
     call(1, "/Echo/failingEcho/send", "backing-off-" + name, "3");
     // The cluster stores this input in two parts. It is too long for the file of answers.
     send(port(2), "POST", "/Echo/slowLength/send", "long-" + name, "\"" + "x".repeat(MIB) + "\"");
@@ -121,6 +123,7 @@ final class WriteReleasedData {
     lastCallOfEachSession();
     reads();
     save("answers-at-the-end.txt");
+    run("down");
   }
 
   /** Fills several log files and takes snapshots often, so that the log's first file is deleted. */
@@ -243,13 +246,17 @@ final class WriteReleasedData {
   }
 
   private void run(String... arguments) throws Exception {
+    if (start(arguments).waitFor() != 0) {
+      throw new IOException("cluster " + String.join(" ", arguments) + " failed");
+    }
+  }
+
+  private Process start(String... arguments) throws IOException {
     List<String> command = new ArrayList<>(List.of(cluster));
     command.addAll(List.of(arguments));
     ProcessBuilder process = new ProcessBuilder(command).inheritIO();
     process.environment().put("RAFT_DATA_DIR", data.toString());
-    if (process.start().waitFor() != 0) {
-      throw new IOException(command + " failed");
-    }
+    return process.start();
   }
 
   /** Archives all files except the logs, which contain local paths. */
