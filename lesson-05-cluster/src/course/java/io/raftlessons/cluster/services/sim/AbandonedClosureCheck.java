@@ -39,8 +39,8 @@ final class AbandonedClosureCheck {
 
   /** Returns the deployment that must be registered before the {@link #check}. */
   ServiceCommand deployment() {
-    // A replayed closure must free its slot at once, so its inactivity timeout must not help.
-    return Deployments.abandoning(fails ? Duration.ofHours(1) : Duration.ofSeconds(1));
+    // Each attempt with an open closure keeps its slot for the inactivity timeout (JN-28).
+    return Deployments.abandoning(Duration.ofSeconds(1));
   }
 
   /**

@@ -43,9 +43,6 @@ final class SimulatedServices {
   /** For each invocation, the completion ids of the closures that began since its last error. */
   private final Map<String, Set<Integer>> closures = new TreeMap<>();
 
-  /** For each invocation, the closures that an error has turned into replayed ones. */
-  private final Map<String, Set<Integer>> replayed = new TreeMap<>();
-
   /** The service whose answers stop before their end; empty if there is none. */
   private String stalledService = "";
 
@@ -162,11 +159,8 @@ final class SimulatedServices {
 
   /** Notes that a closure begins, and returns how long it takes in nanoseconds. */
   long closureBegins(String invocation, int completion, SimRandom of) {
-    // A replayed closure does not keep its slot from a call that waits (JN-28).
-    boolean mayRepeat =
-        limits.isCrowded() && replayed.getOrDefault(invocation, Set.of()).contains(completion);
     boolean isFirst = closures.computeIfAbsent(invocation, id -> new TreeSet<>()).add(completion);
-    if (faultless && !isFirst && !mayRepeat) {
+    if (faultless && !isFirst) {
       throw new Violation(
           "NoStepRepeatsWithoutAFault",
           String.format(Locale.ROOT, "closure %d of %s runs twice", completion, invocation));
@@ -177,10 +171,7 @@ final class SimulatedServices {
 
   /** Notes that a handler has failed. Its next attempt repeats the closures without a result. */
   void handlerFailed(String invocation) {
-    Set<Integer> begun = closures.remove(invocation);
-    if (begun != null) {
-      replayed.computeIfAbsent(invocation, id -> new TreeSet<>()).addAll(begun);
-    }
+    closures.remove(invocation);
   }
 
   SimWorld world() {

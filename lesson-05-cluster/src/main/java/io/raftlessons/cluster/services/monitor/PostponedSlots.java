@@ -46,7 +46,7 @@ public final class PostponedSlots {
   }
 
   private static String describe(Set<HandlerName> handlers) {
-    return "calls have waited half a minute for a slot, because calls of %s hold all slots with unfinished closures. Each of those is asked to suspend after its inactivity timeout, but finishes a closure that it awaits. Raise 'worker.invoker.concurrent-invocations-limit'. If these handlers abandon closures or await them late, lower their inactivity timeout"
+    return "calls have waited half a minute for a slot, because calls of %s hold all slots with unfinished closures. Each of those is asked to suspend when it has been silent for its inactivity timeout, but finishes a closure that it awaits. Raise 'worker.invoker.concurrent-invocations-limit'. If these handlers abandon closures or await them late, lower their inactivity timeout"
         .formatted(StuckCalls.names(handlers));
   }
 }

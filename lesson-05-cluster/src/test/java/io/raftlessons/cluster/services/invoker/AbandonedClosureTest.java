@@ -46,23 +46,13 @@ class AbandonedClosureTest {
     return stream;
   }
 
-  /** Starts a handler whose closure 1 has outlasted a first timer, and that announces timer 2. */
-  private ScriptedStream outlastTimer(long sleepMillis) {
-    ScriptedStream stream = test.callAndAccept();
-    stream.says(run(1), sleep(99, test.millis()));
-    test.pass(ofMillis(20));
-    stream.says(sleep(2, test.millis() + sleepMillis));
-    test.settle();
-    return stream;
-  }
-
   /** Returns the second attempt of a handler that has left closure 1 behind, and awaits timer 2. */
   private ScriptedStream replayClosure() {
-    outlastTimer(HOUR);
-    return nextAttempt();
-  }
-
-  private ScriptedStream nextAttempt() {
+    ScriptedStream first = test.callAndAccept();
+    first.says(run(1), sleep(99, test.millis()));
+    test.pass(ofMillis(20));
+    first.says(sleep(2, test.millis() + HOUR));
+    test.settle();
     test.loseLeadership();
     test.lead(2);
     return test.service.latest().answers(200);
@@ -74,11 +64,36 @@ class AbandonedClosureTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void j28ReplayedClosureDoesNotPostponeTheSuspension(boolean lacksFiles) {
+  void j28ClosureKeepsItsSlotForTheInactivityTimeoutAlthoughATimerIsDueLater(boolean lacksFiles) {
     allowOneAttempt(lacksFiles);
+    ScriptedStream stream = announceClosure(25_000);
+    String next = test.call();
+    test.pass(ofMillis(9_900));
+    assertThat(stream.requestEnded).isFalse();
+    test.pass(ofMillis(400));
+    assertThat(stream.requestEnded).isTrue();
+
+    stream.says(suspension(2));
+    test.settle();
+    assertThat(test.service.latest().id).isEqualTo(next);
+  }
+
+  @Test
+  void silenceBeforeTheArrivalOfTheWaitingCallCounts() {
+    ScriptedStream stream = announceClosure(HOUR);
+    test.pass(ofSeconds(15));
+    test.call();
+    test.pass(ofMillis(300));
+    assertThat(stream.requestEnded).isTrue();
+  }
+
+  @Test
+  void j28ReplayedClosureKeepsItsSlotForTheInactivityTimeout() {
     ScriptedStream replay = replayClosure();
     String next = test.call();
-    test.pass(ofMillis(600));
+    test.pass(ofMillis(9_900));
+    assertThat(replay.requestEnded).isFalse();
+    test.pass(ofMillis(400));
     assertThat(replay.requestEnded).isTrue();
 
     replay.says(suspension(2));
@@ -98,73 +113,10 @@ class AbandonedClosureTest {
   }
 
   @Test
-  void j28RetriedClosureHearsAResultThatMayEndItsWait() {
-    ScriptedStream first = test.callAndAccept();
-    first.says(run(1));
-    test.pass(ofSeconds(1));
-    ScriptedStream retry = nextAttempt();
-    test.call();
-    test.pass(ofSeconds(10));
-    assertThat(retry.requestEnded).isFalse();
-    test.pass(ofMillis(600));
-    assertThat(retry.requestEnded).isTrue();
-  }
-
-  @Test
-  void j28PostponementLastsUntilTheTimeLimitAndAMomentForTheNextStep() {
-    ScriptedStream stream = announceClosure(25_000);
-    test.call();
-    test.pass(ofMillis(25_900));
-    assertThat(stream.typesReceived()).endsWith(MessageType.completionOf(MessageType.SLEEP));
-    assertThat(stream.requestEnded).isFalse();
-    test.pass(ofMillis(500));
-    assertThat(stream.requestEnded).isTrue();
-  }
-
-  @Test
-  void timerOfAFinishedStepDoesNotExtendThePostponementForAnAbandonedClosure() {
-    ScriptedStream stream = test.callAndAccept();
-    stream.says(run(3), sleep(4, test.millis() + 25_000), proposal(3, "paid"));
-    test.settle();
-    stream.says(run(1), sleep(2, test.millis() + 100));
-    test.call();
-    test.pass(ofMillis(10_600));
-    assertThat(stream.requestEnded).isTrue();
-  }
-
-  @ParameterizedTest
-  @ValueSource(ints = {400, 3_000})
-  void postponementForAnAbandonedClosureEndsBetweenStepsWithTimeLimits(int stepMillis) {
-    ScriptedStream stream = outlastTimer(HOUR);
-    test.call();
-    long deadline = test.millis() + 10_600 + stepMillis;
-    for (int step = 100; !stream.requestEnded && test.millis() < deadline; step += 2) {
-      stream.says(run(step), sleep(step + 1, test.millis() + 5_000));
-      test.pass(ofMillis(stepMillis));
-      assertThat(stream.requestEnded).as("a step must hear its time limit").isFalse();
-      stream.says(proposal(step, "pending"));
-      test.settle();
-    }
-    assertThat(stream.requestEnded).isTrue();
-  }
-
-  @Test
-  void cancelledHandlerHearsItsCancellationAndThenGivesUpItsSlotDespiteARetriedClosure() {
-    announceClosure(25_000);
-    ScriptedStream retry = nextAttempt();
-    test.call();
-    test.pass(ofSeconds(1));
-    test.cancel(retry.id);
-    assertThat(retry.typesReceived()).endsWith(MessageType.SIGNAL);
-    test.pass(ofMillis(600));
-    assertThat(retry.requestEnded).isTrue();
-  }
-
-  @Test
   void j29AttemptThatMissesACancellationIsReplacedInItsSlotWithoutAFailure() {
     ScriptedStream deaf = replayClosure();
     String waiting = test.call();
-    test.pass(ofSeconds(1));
+    test.pass(ofSeconds(11));
     test.cancel(deaf.id);
     test.settle();
     assertThat(deaf.aborted).isTrue();
@@ -182,7 +134,7 @@ class AbandonedClosureTest {
   void resultsThatHaveArrivedAreStoredAlthoughACancellationAbortsTheAttempt() {
     ScriptedStream deaf = replayClosure();
     test.call();
-    test.pass(ofSeconds(1));
+    test.pass(ofSeconds(11));
     deaf.says(run(3), proposal(3, "paid"));
     deaf.says(proposal(1, "shipped"));
     test.run();
@@ -197,7 +149,7 @@ class AbandonedClosureTest {
   void slotIsFreedIfTheCallEndsBeforeItsNextAttemptTakesTheSlotOver() {
     ScriptedStream deaf = replayClosure();
     String waiting = test.call();
-    test.pass(ofSeconds(1));
+    test.pass(ofSeconds(11));
     deaf.says(proposal(1, "paid"));
     test.run();
     test.cancel(deaf.id);
@@ -206,22 +158,7 @@ class AbandonedClosureTest {
   }
 
   @Test
-  void resultOfAReplayedClosureDoesNotEndThePostponementForANewOne() {
-    ScriptedStream replay = replayClosure();
-    replay.says(run(3));
-    test.call();
-    test.pass(ofSeconds(1));
-    replay.says(proposal(1, "paid"));
-    test.pass(ofSeconds(1));
-    assertThat(replay.requestEnded).isFalse();
-
-    replay.says(proposal(3, "shipped"));
-    test.settle();
-    assertThat(replay.requestEnded).isTrue();
-  }
-
-  @Test
-  void drainWaitsForAReplayedClosureAfterAPostponement() {
+  void drainWaitsForAReplayedClosureWhileACallWaits() {
     ScriptedStream replay = replayClosure();
     replay.says(run(3));
     test.call();
@@ -232,70 +169,8 @@ class AbandonedClosureTest {
     assertThat(replay.requestEnded).isFalse();
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void j28PostponementEndsAfterTheInactivityTimeoutAlthoughTheHandlerPolls(boolean lacksFiles) {
-    allowOneAttempt(lacksFiles);
-    ScriptedStream stream = announceClosure(900);
-    test.call();
-    for (int timer = 3; timer < 13; timer++) {
-      test.pass(ofSeconds(1));
-      assertThat(stream.requestEnded).isFalse();
-      stream.says(sleep(timer, test.millis() + 900));
-    }
-    test.pass(ofMillis(600));
-    assertThat(stream.requestEnded).isTrue();
-    assertThat(stream.aborted).isFalse();
-  }
-
   @Test
-  void resultThatTheServiceNoLongerGetsStillDelaysTheAbort() {
-    ScriptedStream stream = outlastTimer(15_000);
-    test.call();
-    test.pass(ofSeconds(11));
-    assertThat(stream.requestEnded).isTrue();
-    test.pass(ofMillis(33_900));
-    assertThat(stream.aborted).isFalse();
-    test.pass(ofMillis(200));
-    assertThat(stream.aborted).isTrue();
-  }
-
-  @Test
-  void attemptThatMissesAResultAlsoGetsTheTimeOfThoseThatWereAbortedSo() {
-    ScriptedStream first = outlastTimer(15_000);
-    test.call();
-    test.pass(ofMillis(45_100));
-    assertThat(first.aborted).isTrue();
-    test.kill(test.service.latest().id);
-    test.pass(ofSeconds(2));
-
-    ScriptedStream second = test.service.latest().answers(200);
-    assertThat(second.id).isEqualTo(first.id);
-    second.says(sleep(3, test.millis() + 1_000));
-    test.call();
-    test.pass(ofMillis(75_500));
-    assertThat(second.requestEnded).isTrue();
-    assertThat(second.aborted).isFalse();
-    test.pass(ofSeconds(1));
-    assertThat(second.aborted).isTrue();
-  }
-
-  @Test
-  void postponementBeginsAnewAfterATimeWithoutWaitingCalls() {
-    ScriptedStream stream = announceClosure(HOUR);
-    String gone = test.call();
-    test.pass(ofSeconds(5));
-    test.kill(gone);
-    test.pass(ofSeconds(10));
-    test.call();
-    test.pass(ofSeconds(10));
-    assertThat(stream.requestEnded).isFalse();
-    test.pass(ofMillis(600));
-    assertThat(stream.requestEnded).isTrue();
-  }
-
-  @Test
-  void oneWaitingCallEndsOnlyOnePostponement() {
+  void oneWaitingCallSuspendsOnlyOneHandlerWithAClosure() {
     test = new InvokerFixture(HANDLER, false, 3);
     for (int i = 0; i < 3; i++) {
       announceClosure(HOUR);

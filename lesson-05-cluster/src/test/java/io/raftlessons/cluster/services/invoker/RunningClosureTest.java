@@ -44,10 +44,9 @@ class RunningClosureTest {
 
     stream.says(proposal(1, "paid"));
     test.settle();
+    assertThat(stream.typesReceived()).endsWith(RUN_COMPLETION);
+    test.pass(Duration.ofMillis(600));
     assertThat(stream.requestEnded).isTrue();
-    assertThat(stream.typesReceived())
-        .as("with the result, the handler could begin its next closure")
-        .doesNotContain(RUN_COMPLETION);
     stream.says(suspension(2));
     test.settle();
     assertThat(test.service.latest().id).isEqualTo(next);
@@ -62,6 +61,19 @@ class RunningClosureTest {
   void j28CallWaitsForAFileDescriptorUntilTheClosureHasEnded() {
     test = new InvokerFixture(HANDLER, false, AttemptOptions.DEFAULTS.withMaxStreams(1));
     assertNextCallWaitsForClosure();
+  }
+
+  @Test
+  void j28HandlerThatPollsBesideItsClosureKeepsItsSlotBeyondBothTimeouts() {
+    ScriptedStream stream = test.callAndAccept();
+    stream.says(run(1));
+    test.call();
+    for (int timer = 2; timer < 42; timer++) {
+      stream.says(sleep(timer, test.millis() + 900));
+      test.pass(Duration.ofSeconds(1));
+    }
+    assertThat(stream.requestEnded).isFalse();
+    assertThat(test.service.streams).containsExactly(stream);
   }
 
   @Test
@@ -143,7 +155,7 @@ class RunningClosureTest {
       test.pass(Duration.ofSeconds(2));
       assertThat(caller.requestEnded).isFalse();
       caller.says(proposal(1, "paid"));
-      test.settle();
+      test.pass(Duration.ofMillis(600));
       assertThat(caller.requestEnded).isTrue();
       caller.says(suspension(2));
       test.settle();

@@ -1,5 +1,7 @@
 package io.raftlessons.cluster.services.sim;
 
+import static io.raftlessons.cluster.services.sim.ClosureCluster.ABORT;
+import static io.raftlessons.cluster.services.sim.ClosureCluster.INACTIVITY;
 import static io.raftlessons.cluster.services.sim.ClosureCluster.SLOTS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,7 +21,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Simulates each way of using a closure in each kind of attempt, with and without waiting calls. A
  * call may take only as long as its handler needs, and only a failure may repeat its closure. The
- * inactivity timeout is 4 s, and the abort follows after 16 s more.
+ * inactivity timeout is 4 s, and the abort follows after 16 s more. While calls wait, a handler
+ * misses a time limit above the inactivity timeout, so its call needs the abort and a retry.
  */
 @Tag("slow")
 @Tag("simulation")
@@ -28,6 +31,9 @@ class ClosureTableTest {
   private static final Duration SLACK = Duration.ofMillis(1_500);
 
   private static final Duration BREAK = Duration.ofMillis(1_500);
+
+  /** The timer of an earlier step, whose result begins the silence anew. */
+  private static final Duration EARLIER_TIMER = Duration.ofSeconds(1);
 
   /** The attempt in which the closure runs for its full time. */
   enum Row {
@@ -48,7 +54,11 @@ class ClosureTableTest {
     DEADLINE,
     /** The operator cancels the calls that have the slots. Further calls wait on. */
     CANCELLED,
-    POLLED
+    POLLED;
+
+    boolean hasTimeLimit() {
+      return this != AWAITED && this != CANCELLED && this != POLLED;
+    }
   }
 
   private final Map<String, Integer> runs = new TreeMap<>();
@@ -92,6 +102,11 @@ class ClosureTableTest {
     } else {
       // The calls that wait need the same time again. A closure begins anew after the break.
       Duration rest = SLACK.plus(callsWait ? time : Duration.ZERO);
+      if (callsWait && use.hasTimeLimit() && time.compareTo(INACTIVITY) > 0) {
+        // The retries of the first calls wait while the other calls run, so both are aborted.
+        Duration untilAbort = EARLIER_TIMER.plus(INACTIVITY).plus(ABORT);
+        rest = SLACK.plus(untilAbort.multipliedBy(2)).minus(time);
+      }
       cluster.pass(row == Row.BROKEN_CONNECTION ? rest.plus(BREAK) : rest);
       assertThat(ended).containsExactlyInAnyOrderElementsOf(calls);
     }
@@ -141,7 +156,8 @@ class ClosureTableTest {
         case AWAITED, CANCELLED -> await(call, context, announce(context));
         case OR_TIMEOUT -> await(call, context, announce(context), context.sleep(limit));
         case OR_TIMEOUT_AFTER_ANOTHER -> {
-          context.await(context.run("other", 0), context.sleep(cluster.clockMillis() + 1_000));
+          long earlier = cluster.clockMillis() + EARLIER_TIMER.toMillis();
+          context.await(context.run("other", 0), context.sleep(earlier));
           await(call, context, announce(context), context.sleep(limit));
         }
         case OR_TIMEOUT_FOR_TWO -> {
