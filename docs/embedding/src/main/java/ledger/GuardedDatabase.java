@@ -84,7 +84,7 @@ final class GuardedDatabase extends Database {
 
   /** Throws an exception if another program has replaced the open file or its content. */
   void requireSameFile() throws SQLException, IOException {
-    if (!Files.exists(file)
+    if (Files.notExists(file)
         || !Objects.equals(fileKey, keyOf(file))
         || baseOf(raw).counter() - base.counter() < 0
         || counter(this) != counter) {

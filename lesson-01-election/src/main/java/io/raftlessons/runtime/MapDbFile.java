@@ -76,7 +76,7 @@ public final class MapDbFile implements Closeable {
   /** Opens the database at a path that the caller has locked. */
   private static DB open(Path path) throws IOException {
     // All symbolic links to a file must share its lock and its redo file.
-    boolean isLink = Files.isSymbolicLink(path) && Files.exists(path);
+    boolean isLink = Files.isSymbolicLink(path) && FileLookup.exists(path);
     Path file = isLink ? path.toRealPath() : path.toAbsolutePath();
     Disk disk = RealDisk.withAnyFileNames(requireNonNull(file.getParent()).toRealPath());
     StoreLock lock = isLink ? StoreLock.take(file) : StoreLock.withoutFile(path.toString());

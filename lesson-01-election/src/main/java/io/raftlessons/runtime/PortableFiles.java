@@ -1,7 +1,9 @@
 package io.raftlessons.runtime;
 
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
+import static java.util.Objects.requireNonNull;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -19,6 +21,8 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -29,9 +33,6 @@ import java.util.concurrent.locks.LockSupport;
 public final class PortableFiles {
   /** The last pause of a refused rename. The pauses double, so their sum is about a second. */
   private static final long LAST_PAUSE_MILLIS = 512;
-
-  /** The bits of a mode that let "others" read, write and execute. */
-  private static final int OTHERS = 0b111;
 
   private PortableFiles() {}
 
@@ -143,15 +144,27 @@ public final class PortableFiles {
         : new FileAttribute<?>[0];
   }
 
-  /** Clears the bits of "others". Does nothing for a symbolic link, and nothing on Windows. */
-  static void removePermissionsOfOthers(Path path) throws IOException {
-    if (isUnix(path) && !Files.isSymbolicLink(path)) {
-      // Unlike the POSIX view, the whole mode has the setgid bit, which Kubernetes' fsGroup needs.
+  /** Returns the mode of a file, or of the target of a symbolic link. Returns empty on Windows. */
+  static Optional<FileMode> modeOf(Path path) throws IOException {
+    if (!isUnix(path)) {
+      return Optional.empty();
+    }
+    // Unlike the POSIX view, the whole mode has the setgid bit, which Kubernetes' fsGroup needs.
+    Map<String, Object> attributes = Files.readAttributes(path, "unix:mode,gid");
+    return Optional.of(
+        new FileMode(
+            (int) requireNonNull(attributes.get("mode")),
+            (int) requireNonNull(attributes.get("gid"))));
+  }
+
+  /** Changes the mode of a file in place, so that its inode and its content stay. */
+  static void changeMode(Path path, FileMode from, FileMode to) throws IOException {
+    if (from.group() != to.group()) {
+      Files.setAttribute(path, "unix:gid", to.group(), NOFOLLOW_LINKS);
+    }
+    if (from.bits() != to.bits()) {
       // With NOFOLLOW_LINKS, Java would open and close the file, and so drop this process's lock.
-      int mode = (int) Files.getAttribute(path, "unix:mode");
-      if ((mode & OTHERS) != 0) {
-        Files.setAttribute(path, "unix:mode", mode & ~OTHERS);
-      }
+      Files.setAttribute(path, "unix:mode", to.bits());
     }
   }
 

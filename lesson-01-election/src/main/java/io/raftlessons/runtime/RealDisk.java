@@ -5,12 +5,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
+import java.nio.file.DirectoryStream.Filter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.function.Predicate;
 
 /**
  * Files below a root directory of this machine. Lists leave out the {@link DesktopFiles}. The root
@@ -65,8 +65,7 @@ public final class RealDisk implements Disk {
 
   @Override
   public File open(String name) throws IOException {
-    String permissions = isDataDirectory ? PrivateFiles.FILE_ENTRY : PrivateFiles.OWNERS_FILE;
-    return new RealFile(PrivateFiles.open(file(name), permissions));
+    return new RealFile(PrivateFiles.open(file(name)));
   }
 
   @Override
@@ -76,8 +75,8 @@ public final class RealDisk implements Disk {
   }
 
   @Override
-  public boolean exists(String name) {
-    return Files.exists(file(name));
+  public boolean exists(String name) throws IOException {
+    return FileLookup.exists(file(name));
   }
 
   @Override
@@ -135,19 +134,19 @@ public final class RealDisk implements Disk {
 
   @Override
   public List<String> list(String directory) throws IOException {
-    return list(directory, Files::isRegularFile);
+    return list(directory, FileLookup::isRegularFile);
   }
 
   @Override
   public List<String> listDirectories(String directory) throws IOException {
-    return list(directory, Files::isDirectory);
+    return list(directory, FileLookup::isDirectory);
   }
 
-  private List<String> list(String directory, Predicate<Path> wanted) throws IOException {
+  private List<String> list(String directory, Filter<Path> wanted) throws IOException {
     List<String> names = new ArrayList<>();
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory(directory))) {
       for (Path entry : entries) {
-        if (wanted.test(entry) && !DesktopFiles.matches(entry)) {
+        if (!DesktopFiles.matches(entry) && wanted.accept(entry)) {
           names.add(entry.getFileName().toString());
         }
       }
@@ -189,7 +188,7 @@ public final class RealDisk implements Disk {
   }
 
   private void makeMissing(Path directory) throws IOException {
-    if (Files.isDirectory(directory)) {
+    if (FileLookup.isDirectory(directory)) {
       return;
     }
     Path parent = directory.getParent();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlessons.wire.HardState;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
@@ -14,8 +15,11 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,11 +43,11 @@ class PrivateFilesTest {
     assertThat(modeOf(directory)).isEqualTo("rwxrwxrwx");
     assertThat(entries())
         .hasSize(5)
-        .allSatisfy(entry -> assertThat(modeOf(entry)).as("%s", entry).endsWith("---"));
+        .allSatisfy(entry -> assertThat(modeOf(entry)).as("%s", entry).endsWith("------"));
   }
 
   @Test
-  void existingEntriesLoseOnlyThePermissionsOfOthers() throws IOException {
+  void existingEntriesKeepOnlyThePermissionsOfTheirOwner() throws IOException {
     startServerIn(directory);
     Files.createFile(directory.resolve("state/never-opened"));
     List<Path> ours = entries();
@@ -51,14 +55,75 @@ class PrivateFilesTest {
     for (Path entry : entries()) {
       setMode(entry, "rwxr-xr-x");
     }
-    Files.setAttribute(directory.resolve("state"), "unix:mode", 02755);
 
     startServerIn(directory);
 
-    assertThat(ours).allSatisfy(entry -> assertThat(modeOf(entry)).isEqualTo("rwxr-x---"));
-    assertThat((int) Files.getAttribute(directory.resolve("state"), "unix:mode") & 07777)
-        .isEqualTo(02750);
+    assertThat(ours).allSatisfy(entry -> assertThat(modeOf(entry)).isEqualTo("rwx------"));
     assertThat(modeOf(foreign)).isEqualTo("rwxr-xr-x");
+  }
+
+  @Test
+  void groupOfSetgidDirectoryGetsAllNewEntries() throws IOException {
+    Files.setAttribute(directory, "unix:mode", 02775);
+
+    startServerIn(directory.resolve("data"));
+    PrivateFiles.createFile(PrivateFiles.createDirectory(directory.resolve("a")).resolve("b"));
+    PrivateFiles.createSubdirectory(directory.resolve("c/d"));
+    new MapDbStableStore(directory.resolve("stable.db")).close();
+
+    assertThat(entries()).allSatisfy(ExpectedModes::assertShared);
+  }
+
+  @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux reveals the umask")
+  void existingEntriesFollowTheSetgidBitOfTheDataDirectoryAndKeepTheirInodes() throws IOException {
+    startServerIn(directory);
+    Path file = PrivateFiles.createFile(directory.resolve("state/never-opened"));
+    Object inode = Files.getAttribute(file, "unix:ino");
+
+    Files.setAttribute(directory, "unix:mode", 02750);
+    startServerIn(directory);
+    assertThat(entries()).allSatisfy(ExpectedModes::assertShared);
+
+    Files.setAttribute(directory, "unix:mode", 0750);
+    startServerIn(directory);
+    assertThat(entries()).allSatisfy(ExpectedModes::assertPrivate);
+    assertThat(Files.getAttribute(file, "unix:ino")).isEqualTo(inode);
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = "user.name", matches = "root", disabledReason = "needs chgrp")
+  void existingEntriesMoveToTheGroupOfTheSetgidDirectory() throws IOException {
+    startServerIn(directory);
+    Files.setAttribute(directory, "unix:gid", 5000);
+    Files.setAttribute(directory, "unix:mode", 02755);
+
+    startServerIn(directory);
+
+    assertThat(entries())
+        .allSatisfy(entry -> assertThat(Files.getAttribute(entry, "unix:gid")).isEqualTo(5000));
+  }
+
+  @Test
+  void entriesOfClosedDirectoryAreDeniedAndNotMissing() throws Throwable {
+    startServerIn(directory);
+    Disk disk = new RealDisk(directory);
+    List<ThrowingCallable> calls =
+        List.of(
+            () -> disk.exists("state/hard-state"),
+            () -> disk.list("state"),
+            () -> disk.listDirectories("state"),
+            () -> disk.open("state/hard-state"),
+            () -> new RealDisk(directory.resolve("state/below")));
+    ClosedDirectory.check(
+        directory.resolve("state"),
+        () ->
+            assertThat(calls)
+                .allSatisfy(
+                    call ->
+                        assertThatThrownBy(call)
+                            .isInstanceOf(AccessDeniedException.class)
+                            .hasMessageEndingWith("permission denied")));
   }
 
   @Test

@@ -5,11 +5,11 @@ import io.raftlessons.replication.LogStore;
 import io.raftlessons.replication.SegmentedLogStore;
 import io.raftlessons.runtime.DataDirectory;
 import io.raftlessons.runtime.Disk;
+import io.raftlessons.runtime.FileLookup;
 import io.raftlessons.runtime.FileStableStore;
 import io.raftlessons.runtime.RealDisk;
 import io.raftlessons.runtime.StableStore;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Provides the stores in the directory of a server that a {@link RaftBuilder} starts. */
@@ -62,9 +62,9 @@ final class ServerDirectory implements StoreProvider {
   /** Refuses a path at which {@link #open} would create stores. Changes nothing. */
   static void requireExisting(Path directory) throws IOException {
     for (String name : new String[] {LOG_DIRECTORY, STATE_DIRECTORY}) {
-      if (!Files.isDirectory(directory.resolve(name))) {
+      if (!FileLookup.isDirectory(directory.resolve(name))) {
         String fault =
-            Files.exists(directory) ? "it has no subdirectory " + name : "it does not exist";
+            FileLookup.exists(directory) ? "it has no subdirectory " + name : "it does not exist";
         throw new IOException(
             directory.toAbsolutePath()
                 + " is not the directory of a server: "

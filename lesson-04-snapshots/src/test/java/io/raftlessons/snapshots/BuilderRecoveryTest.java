@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.catchIOException;
 
 import io.raftlessons.core.RaftConfig;
 import io.raftlessons.membership.Configurations;
+import io.raftlessons.runtime.ClosedDirectory;
 import io.raftlessons.runtime.FileStableStore;
 import io.raftlessons.runtime.RealDisk;
 import io.raftlessons.wire.Configuration;
 import io.raftlessons.wire.HardState;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -138,6 +140,22 @@ class BuilderRecoveryTest {
       assertThat(wrong.resolve("lock")).doesNotExist();
     }
     assertThat(missing).doesNotExist();
+  }
+
+  @Test
+  void directoryThatTheAccountCannotReadIsDeniedAndNotMissing() throws Throwable {
+    group.create("s1");
+    group.stop("s1");
+    Path directory = group.directory("s1");
+
+    for (Path closed : List.of(directory, root)) {
+      ClosedDirectory.check(
+          closed,
+          () ->
+              assertThatThrownBy(() -> group.builder("s1").recover(directory, group.voters("s1")))
+                  .isInstanceOf(AccessDeniedException.class)
+                  .hasMessageContainingAll(directory.toString(), "permission denied"));
+    }
   }
 
   @Test

@@ -13,6 +13,7 @@ import io.raftlessons.emptypage.storage.SavedState;
 import io.raftlessons.emptypage.storage.Storage;
 import io.raftlessons.emptypage.storage.StorageFile;
 import io.raftlessons.runtime.Disk;
+import io.raftlessons.runtime.FileLookup;
 import io.raftlessons.runtime.PrivateFiles;
 import io.raftlessons.runtime.RealDisk;
 import java.io.IOException;
@@ -20,7 +21,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
-import java.util.stream.IntStream;
 
 /**
  * The directory of a cluster. A server gets new files only once: with empty files, a server that
@@ -34,7 +34,7 @@ record ClusterFiles(Path root, Classes classes) {
   private static final String DATABASE = "raft.db";
 
   String clusterId() throws IOException {
-    if (!Files.exists(root.resolve(ID_FILE))) {
+    if (!FileLookup.exists(root.resolve(ID_FILE))) {
       String advice =
           hasAnyServer()
               ? "Copy it from the directory of a server, or from a copy of this directory"
@@ -73,7 +73,7 @@ record ClusterFiles(Path root, Classes classes) {
   /** Refuses a directory of another cluster. Gives the id to a directory of 0.10 or 0.11. */
   void requireSameCluster(int server) throws IOException {
     Path idFile = directoryOf(server).resolve(ID_FILE);
-    if (!Files.exists(idFile) && isNumberUsed(server)) {
+    if (!FileLookup.exists(idFile) && isNumberUsed(server)) {
       requireNoNewerDirectory(server);
       writeId(server);
     }
@@ -111,7 +111,7 @@ record ClusterFiles(Path root, Classes classes) {
 
   /** Opens the files of a server that was created before. */
   SavedState open(int server) throws IOException {
-    if (!Files.exists(filesOf(server).resolve(DATABASE))) {
+    if (!FileLookup.exists(filesOf(server).resolve(DATABASE))) {
       throw new IOException(
           filesOf(server).resolve(DATABASE) + " is missing. " + adviceWithoutFiles(server));
     }
@@ -153,7 +153,7 @@ record ClusterFiles(Path root, Classes classes) {
       return "No server has files. Check -Ddata, or run init, which restores the bucket's snapshot";
     } else if (!wasCreated(server)) {
       return "Create the server with: join " + server;
-    } else if (Files.exists(directoryOf(server))) {
+    } else if (FileLookup.exists(directoryOf(server))) {
       return "Check that -Dmine chooses the same classes as for init. " + replaceAdvice(server);
     }
     return replaceAdvice(server);
@@ -183,7 +183,7 @@ record ClusterFiles(Path root, Classes classes) {
   }
 
   private boolean wasCreated(int server) throws IOException {
-    return Files.exists(directoryOf(server)) || isNumberUsed(server);
+    return FileLookup.exists(directoryOf(server)) || isNumberUsed(server);
   }
 
   private boolean isNumberUsed(int server) throws IOException {
@@ -191,7 +191,7 @@ record ClusterFiles(Path root, Classes classes) {
   }
 
   private boolean hasClusterId(Path file) throws IOException {
-    return Files.exists(file) && Files.readString(file).equals(clusterId());
+    return FileLookup.exists(file) && Files.readString(file).equals(clusterId());
   }
 
   /** Returns the file which proves that a server's own directory has the cluster's id. */
@@ -204,17 +204,22 @@ record ClusterFiles(Path root, Classes classes) {
     return "joined-" + server;
   }
 
-  private boolean hasAnyServer() {
-    return IntStream.range(0, MAX_SERVERS).anyMatch(server -> Files.exists(directoryOf(server)));
+  private boolean hasAnyServer() throws IOException {
+    for (int server = 0; server < MAX_SERVERS; server++) {
+      if (FileLookup.exists(directoryOf(server))) {
+        return true;
+      }
+    }
+    return false;
   }
 
-  private Path directoryOf(int server) {
+  private Path directoryOf(int server) throws IOException {
     Path directory = root.resolve("s" + server);
     // In a cluster of version 0.10, the bucket has taken the name "s3".
     return LocalS3.holdsBucket(directory) ? root.resolve("server" + server) : directory;
   }
 
-  private Path filesOf(int server) {
+  private Path filesOf(int server) throws IOException {
     return directoryOf(server).resolve(classes.fileFormat());
   }
 

@@ -2,6 +2,7 @@ package io.raftlessons.kvstore;
 
 import io.raftlessons.cluster.s3.EmbeddedS3;
 import io.raftlessons.emptypage.archive.Bucket;
+import io.raftlessons.runtime.FileLookup;
 import io.raftlessons.runtime.PrivateFiles;
 import java.io.IOException;
 import java.net.BindException;
@@ -33,7 +34,7 @@ record LocalS3(Path data, Ports ports) {
 
   Bucket connect() throws IOException {
     Path file = directory().resolve(CREDENTIALS);
-    List<String> lines = Files.exists(file) ? Files.readAllLines(file) : List.of();
+    List<String> lines = FileLookup.exists(file) ? Files.readAllLines(file) : List.of();
     if (lines.size() != 2) {
       throw new IOException(
           file + " must have a user and a password. Run the command bucket first");
@@ -41,13 +42,13 @@ record LocalS3(Path data, Ports ports) {
     return new PlainBucket(ports.s3Url(), lines.get(0), lines.get(1));
   }
 
-  private Path directory() {
+  private Path directory() throws IOException {
     Path old = data.resolve("s3"); // the name in version 0.10
     return holdsBucket(old) ? old : data.resolve("bucket");
   }
 
-  static boolean holdsBucket(Path directory) {
-    return Files.exists(directory.resolve(CREDENTIALS))
-        || Files.exists(directory.resolve("objects"));
+  static boolean holdsBucket(Path directory) throws IOException {
+    return FileLookup.exists(directory.resolve(CREDENTIALS))
+        || FileLookup.exists(directory.resolve("objects"));
   }
 }

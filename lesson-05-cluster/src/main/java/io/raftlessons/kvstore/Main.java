@@ -7,6 +7,7 @@ import io.raftlessons.emptypage.storage.SavedState;
 import io.raftlessons.runtime.Reasons;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -54,7 +55,11 @@ public final class Main {
   }
 
   private static void stop(IOException reason) {
-    System.err.println("Stopped: " + Reasons.of(reason));
+    String text =
+        reason instanceof AccessDeniedException denied
+            ? denied.getFile() + ": permission denied"
+            : Reasons.of(reason);
+    System.err.println("Stopped: " + text);
     System.exit(1);
   }
 

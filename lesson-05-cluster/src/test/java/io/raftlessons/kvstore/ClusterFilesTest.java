@@ -3,6 +3,7 @@ package io.raftlessons.kvstore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlessons.runtime.ClosedDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -100,5 +101,16 @@ class ClusterFilesTest {
   @Test
   void unknownKindOfClassIsRefusedWithTheChoices() {
     assertThatThrownBy(() -> new Classes("raft")).hasMessageContaining("Raft,Network");
+  }
+
+  @Test
+  void filesThatTheAccountCannotReadAreNotCalledLost() throws Throwable {
+    Path server = Files.createDirectory(root.resolve("s0"));
+    files.requireSameCluster(0);
+
+    ClosedDirectory.check(
+        server, () -> assertThatThrownBy(() -> files.open(0)).hasMessageEndingWith("denied"));
+    ClosedDirectory.check(
+        root, () -> assertThatThrownBy(files::clusterId).hasMessageEndingWith("denied"));
   }
 }

@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.config;
 
 import com.google.common.base.Throwables;
+import io.raftlessons.runtime.FileLookup;
 import io.raftlessons.runtime.Reasons;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -12,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -93,12 +93,9 @@ public final class LocalFiles {
    */
   public static boolean exists(Path file) {
     try {
-      Files.readAttributes(file, BasicFileAttributes.class);
-      return true;
+      return FileLookup.exists(file);
     } catch (AccessDeniedException e) {
       throw new ConfigException("cannot access " + reason(e));
-    } catch (IOException e) {
-      return false;
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.control;
 
 import io.raftlessons.runtime.PortableFiles;
+import io.raftlessons.runtime.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -45,6 +46,7 @@ public record ControlFile(int port, String token, long pid) {
   public void write(Path file) throws IOException {
     Path temporary = file.resolveSibling(NAME + UUID.randomUUID() + ".tmp");
     PortableFiles.createFile(temporary, "rw-------");
+    PrivateFiles.hide(temporary); // A directory with the setgid bit shares the file with its group.
     ObjectNode content = JSON.valueToTree(this);
     content.put(DIRECTORY, directoryOf(file));
     Files.writeString(temporary, content.toString());

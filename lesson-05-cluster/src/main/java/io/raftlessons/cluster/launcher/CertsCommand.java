@@ -7,7 +7,6 @@ import io.raftlessons.cluster.security.CertificateAuthority;
 import io.raftlessons.cluster.security.CertificateDirectory;
 import io.raftlessons.runtime.Address;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -70,7 +69,7 @@ final class CertsCommand extends BaseCommand {
     List<String> missing =
         IntStream.rangeClosed(1, nodes)
             .mapToObj(ClusterConfig::nodeName)
-            .filter(name -> !Files.exists(root.resolve(name)))
+            .filter(name -> !LocalFiles.exists(root.resolve(name)))
             .toList();
     if (missing.isEmpty()) {
       throw new CommandException(

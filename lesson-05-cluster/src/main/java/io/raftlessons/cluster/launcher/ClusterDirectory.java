@@ -150,7 +150,7 @@ final class ClusterDirectory {
 
   /** Returns whether the node in this directory must still become a voter of its cluster. */
   boolean isJoining() {
-    return Files.exists(root.resolve(JOINING));
+    return LocalFiles.exists(root.resolve(JOINING));
   }
 
   /** Records that the node in this directory is a voter of its cluster. */

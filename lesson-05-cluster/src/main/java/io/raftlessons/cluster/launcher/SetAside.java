@@ -35,7 +35,7 @@ record SetAside(Path root, Path path) {
    */
   static SetAside choose(Path root, List<Integer> nodes, boolean isResumed) {
     int count = 0;
-    while (Files.exists(numbered(root, count + 1).path())) {
+    while (LocalFiles.exists(numbered(root, count + 1).path())) {
       count++;
     }
     if (count > 0) {
@@ -60,6 +60,7 @@ record SetAside(Path root, Path path) {
   /** Creates the directory durably, unless it exists. */
   void create() throws IOException {
     PrivateFiles.createSubdirectory(path);
+    PrivateFiles.open(path.resolve(NOTE)).close();
     Files.writeString(path.resolve(NOTE), NOTE_TEXT);
     for (Path directory : List.of(path, root.resolve(PARENT), root)) {
       PortableFiles.syncDirectory(directory);

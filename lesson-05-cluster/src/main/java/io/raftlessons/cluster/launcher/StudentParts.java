@@ -63,6 +63,7 @@ record StudentParts(List<Integer> lessons, Optional<Path> classes) {
       FileTrees.delete(into);
       PrivateFiles.createSubdirectory(into);
       compile(sources, into);
+      PrivateFiles.hide(into);
       return new StudentParts(lessons, Optional.of(into));
     } catch (IOException e) {
       throw new CommandException("cannot compile the exercises: " + e, e);

@@ -1,8 +1,9 @@
 package io.raftlessons.cluster.s3;
 
-import io.raftlessons.cluster.config.LocalFiles;
 import io.raftlessons.cluster.config.SecurityFiles;
+import io.raftlessons.runtime.FileLookup;
 import io.raftlessons.runtime.PortableFiles;
+import io.raftlessons.runtime.PrivateFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -11,22 +12,19 @@ import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 
-/** Generated credentials, in a file that only its owner can read. */
+/** Generated credentials, in one of the {@link PrivateFiles}. */
 final class CredentialsFile {
   private static final String FILE = "credentials";
   private static final String USER = "raft";
   private static final String MODE = "rw-------";
-  private static final Logger LOG = LoggerFactory.getLogger(CredentialsFile.class);
 
   private CredentialsFile() {}
 
   static Optional<AwsBasicCredentials> read(Path directory) throws IOException {
     Path file = directory.resolve(FILE);
-    if (!Files.exists(file)) {
+    if (!FileLookup.exists(file)) {
       return Optional.empty();
     }
     // Invalid UTF-8 also means damage. The message quotes nothing from the file, which holds a
@@ -56,17 +54,7 @@ final class CredentialsFile {
 
   /** Restores the mode of the file, which a copy may have lost. Only warns of a failure. */
   static void hideFromOthers(Path directory) {
-    Path file = directory.resolve(FILE);
-    try {
-      if (Files.exists(file)) {
-        PortableFiles.setPermissionsIfPosix(file, MODE);
-      }
-    } catch (IOException e) {
-      LOG.warn(
-          "cannot set the mode of {}: {}. Check that no other user can read it",
-          file,
-          LocalFiles.reason(file, e));
-    }
+    PrivateFiles.hide(directory.resolve(FILE));
   }
 
   /** Writes the file atomically, and never lets others read it. */
@@ -75,6 +63,7 @@ final class CredentialsFile {
     Files.deleteIfExists(temporary);
     SecurityFiles.create(
         temporary, MODE, made.accessKeyId() + "\n" + made.secretAccessKey() + "\n");
+    PrivateFiles.hide(temporary); // A directory with the setgid bit shares the file with its group.
     PortableFiles.syncFile(temporary);
     PortableFiles.rename(temporary, directory.resolve(FILE));
     PortableFiles.syncDirectory(directory);

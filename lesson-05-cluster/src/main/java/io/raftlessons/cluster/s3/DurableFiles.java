@@ -1,5 +1,7 @@
 package io.raftlessons.cluster.s3;
 
+import static java.util.Objects.requireNonNull;
+
 import io.raftlessons.runtime.DesktopFiles;
 import io.raftlessons.runtime.PortableFiles;
 import io.raftlessons.runtime.PrivateFiles;
@@ -73,13 +75,12 @@ final class DurableFiles extends ForwardingBlobStore {
   static DurableFiles open(Path directory, Iterable<String> buckets) throws IOException {
     Path objects = PrivateFiles.createSubdirectory(directory.resolve("objects"));
     for (String bucket : buckets) {
-      Path files = Files.createDirectories(objects.resolve(bucket));
-      PortableFiles.setPermissionsIfPosix(files, "rwx------");
+      PrivateFiles.createSubdirectory(objects.resolve(bucket));
     }
     PortableFiles.syncDirectory(objects);
     PortableFiles.syncDirectory(directory);
     Path arrivals = PrivateFiles.createSubdirectory(directory.resolve("arrivals"));
-    Files.createDirectories(arrivals.resolve(ARRIVING));
+    PrivateFiles.createSubdirectory(arrivals.resolve(ARRIVING));
     try (Stream<Path> left = Files.list(arrivals.resolve(ARRIVING))) {
       for (Path file : left.filter(file -> !DesktopFiles.matches(file)).toList()) {
         Files.delete(file);
@@ -110,10 +111,11 @@ final class DurableFiles extends ForwardingBlobStore {
     try {
       // Fails before the slow fsync, and computes a missing ETag outside of the lock.
       requireCondition(put);
+      PrivateFiles.hide(arrived);
       PortableFiles.syncFile(arrived);
       synchronized (naming) {
         requireCondition(put);
-        Files.createDirectories(file.getParent());
+        PrivateFiles.createSubdirectory(requireNonNull(file.getParent()));
         PortableFiles.rename(arrived, file);
         hashes.put(file, response.eTag());
       }

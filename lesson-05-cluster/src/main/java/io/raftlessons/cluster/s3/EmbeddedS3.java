@@ -50,7 +50,7 @@ public final class EmbeddedS3 implements Closeable {
    * @param directory a directory that nothing else uses; created if it does not exist
    * @param port 0 for any free port
    * @param given name and password of the only user. If empty, the first start generates both and
-   *     writes them to a file that only its owner can read
+   *     writes them to a private file
    * @param buckets buckets that are created if they do not exist
    * @throws IOException if another process uses the directory or the port, or the directory cannot
    *     be written

@@ -4,6 +4,7 @@ import io.raftlessons.cluster.config.ConfigException;
 import io.raftlessons.cluster.config.SecurityFiles;
 import io.raftlessons.cluster.security.CertificateAuthority.Identity;
 import io.raftlessons.runtime.DesktopFiles;
+import io.raftlessons.runtime.FileLookup;
 import io.raftlessons.runtime.PortableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -62,7 +63,7 @@ public final class CertificateDirectory {
       throws IOException {
     Path certificate = root.resolve(AUTHORITY);
     Path key = root.resolve(AUTHORITY_KEY);
-    if (Files.exists(certificate)) {
+    if (FileLookup.exists(certificate)) {
       X509Certificate own = PemFiles.certificates(certificate)[0];
       if (!own.getSubjectX500Principal().equals(CertificateAuthority.subject(cluster))) {
         throw new ConfigException(

@@ -4,10 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlessons.cluster.config.ClusterIdentity;
+import io.raftlessons.cluster.control.ControlFile;
+import io.raftlessons.cluster.node.StoppedNode;
+import io.raftlessons.runtime.ExpectedModes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -43,5 +50,24 @@ class ClusterDirectoryTest {
     Files.createFile(root.resolve(".bashrc"));
     assertThatThrownBy(() -> new ClusterDirectory(root).identity("c"))
         .hasMessageContaining(".bashrc");
+  }
+
+  @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux reveals the umask")
+  void groupOfSetgidDirectoryGetsOldAndNewEntriesOfTheCluster() throws IOException {
+    ClusterDirectory directory = new ClusterDirectory(root);
+    directory.create();
+    ClusterIdentity identity = directory.identity("c");
+    new StoppedNode(root, identity, 1).close();
+    Files.setAttribute(root, "unix:mode", 02770);
+
+    directory.create();
+    new StoppedNode(root, identity, 2).close();
+    ControlFile.create(1).write(directory.controlFile());
+    SetAside.choose(root, List.of(1), false).create();
+
+    try (Stream<Path> entries = Files.walk(root)) {
+      assertThat(entries.skip(1)).allSatisfy(ExpectedModes::assertShared);
+    }
   }
 }

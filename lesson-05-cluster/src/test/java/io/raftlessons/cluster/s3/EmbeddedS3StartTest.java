@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.raftlessons.runtime.ClosedDirectory;
+import io.raftlessons.runtime.ExpectedModes;
 import io.raftlessons.runtime.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -13,6 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -116,6 +119,26 @@ class EmbeddedS3StartTest {
       idle.getOutputStream().write("GET / HTTP/1.1\r\n".getBytes(UTF_8));
       server.close();
       assertThat(FreePorts.isFree(port)).isTrue();
+    }
+  }
+
+  @Test
+  void credentialsThatTheAccountCannotReadAreNotMissing() throws Throwable {
+    ClosedDirectory.check(
+        directory,
+        () ->
+            assertThatIOException()
+                .isThrownBy(() -> CredentialsFile.read(directory))
+                .withMessageEndingWith("permission denied"));
+  }
+
+  @Test
+  void groupOfSetgidDirectoryGetsTheCredentialsAndTheBuckets(@TempDir Path volume)
+      throws IOException {
+    Files.setAttribute(volume, "unix:mode", 02770);
+    EmbeddedS3.start(volume.resolve("s3"), 0, Optional.empty(), List.of("bucket")).close();
+    try (Stream<Path> entries = Files.walk(volume)) {
+      assertThat(entries.skip(1)).allSatisfy(ExpectedModes::assertShared);
     }
   }
 }

@@ -11,7 +11,7 @@ class KvstoreDependenciesTest {
   private static final String PROGRAM = "io\\.raftlessons\\.(kvstore|emptypage\\.replica)";
   private static final String ALLOWED =
       "io\\.raftlessons\\.(kvstore\\..*|emptypage\\.(?!node|server).*|wire\\.plain\\..*"
-          + "|runtime\\.(AllowedHosts|Internal|Disk(\\$File)?|PrivateFiles|RealDisk|Reasons|MapDbVolume)"
+          + "|runtime\\.(AllowedHosts|Internal|Disk(\\$File)?|FileLookup|PrivateFiles|RealDisk|Reasons|MapDbVolume)"
           + "|cluster\\.s3\\.EmbeddedS3)";
 
   @Test
