@@ -22,10 +22,17 @@ public sealed interface Observation {
   /** The group has a new leader; "" if this server knows none. */
   record LeaderObservation(String leader) implements Observation {}
 
-  /** This server is the leader and has not heard from a member for an election timeout. */
+  /**
+   * This server is the leader and has not heard from a member for an election timeout. Unlike in
+   * HashiCorp's library, the observation is not repeated while the member stays silent.
+   */
   record FailedHeartbeatObservation(String peer, Duration lastContact) implements Observation {}
 
-  /** This server is the leader and hears from a member again. */
+  /**
+   * This leader hears from a member again, whose failure it has reported in the same term. No
+   * server reports the end of a failure from an earlier term, so an observer must forget all
+   * failures at each {@link RaftState}. The next leader reports the members that are still silent.
+   */
   record ResumedHeartbeatObservation(String peer) implements Observation {}
 
   /** A member was added or removed, or its data in the configuration has changed. */

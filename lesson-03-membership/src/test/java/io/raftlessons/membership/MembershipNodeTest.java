@@ -461,6 +461,33 @@ class MembershipNodeTest {
     assertThat(taken(observer)).isEqualTo(new Observation.ResumedHeartbeatObservation(follower));
   }
 
+  @Test
+  void nextLeaderReportsASilentMemberAgainAndAloneReportsItsReturn() throws IOException {
+    ManualGroup group = ManualGroup.running(3);
+    MembershipNode first = group.leader();
+    String silent = group.followers().getFirst();
+    group.cutOff.add(silent);
+    List<Observation> ofFirst = new ArrayList<>();
+    first.registerObserver(ofFirst::add);
+    group.run(1_000);
+    group.await(first.leadershipTransfer());
+    group.run(50);
+    List<Observation> ofNext = new ArrayList<>();
+    group.leader().registerObserver(ofNext::add);
+    group.run(1_000);
+    group.cutOff.remove(silent);
+    group.run(100);
+
+    assertThat(ofFirst)
+        .filteredOn(seen -> !(seen instanceof Observation.LeaderObservation))
+        .hasExactlyElementsOfTypes(
+            Observation.FailedHeartbeatObservation.class, Observation.RaftState.class);
+    assertThat(ofNext)
+        .hasExactlyElementsOfTypes(
+            Observation.FailedHeartbeatObservation.class,
+            Observation.ResumedHeartbeatObservation.class);
+  }
+
   /**
    * s1 was once the only member. When it joined again, the leader told it the index at which it
    * joined, and s1 has stored this index. So s1 starts no election with a configuration from before
