@@ -34,11 +34,23 @@
       <version>2.0.20</version>
       <scope>runtime</scope>
     </dependency>
-    <!-- Only the ledger, the stores and their tests need the following libraries. -->
+    <!-- Only the ledger and the stores need SQLite. -->
     <dependency>
       <groupId>org.xerial</groupId>
       <artifactId>sqlite-jdbc</artifactId>
       <version>3.55.0.0</version>
+    </dependency>
+    <!-- Only the package "monitoring" needs Micrometer. -->
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-core</artifactId>
+      <version>1.18.1</version>
+    </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-registry-prometheus</artifactId>
+      <version>1.18.1</version>
+      <scope>test</scope>
     </dependency>
     <!-- The contracts for a log store and a stable store. -->
     <dependency>
@@ -100,7 +112,7 @@
   <profiles>
     <profile>
       <!--
-        Checks the ledger and the stores with Error Prone and NullAway, in a build with -Perrorprone.
+        Checks the classes in packages with Error Prone and NullAway, in a build with -Perrorprone.
         This profile needs the repository's .mvn/jvm.config, so delete the profile in your copy.
       -->
       <id>errorprone</id>
@@ -115,12 +127,13 @@
             <configuration>
               <includes>
                 <include>ledger/*.java</include>
+                <include>monitoring/*.java</include>
                 <include>stores/*.java</include>
               </includes>
               <compilerArgs>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=ledger,stores,io.raftlessons</arg>
+                <arg>-Xplugin:ErrorProne -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=ledger,monitoring,stores,io.raftlessons</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>

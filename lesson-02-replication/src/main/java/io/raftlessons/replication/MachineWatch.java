@@ -77,9 +77,9 @@ final class MachineWatch implements StepObserver {
         call.thread().stack());
   }
 
-  /** Returns the time of the current call so far, as in "3200ms"; "0" without one. Thread-safe. */
-  String callTime() {
+  /** Returns the time of the current call so far; zero without one. Thread-safe. */
+  Duration callTime() {
     Running call = guard.running();
-    return call == null ? "0" : Duration.ofNanos(guard.nanosOf(call)).toMillis() + "ms";
+    return call == null ? Duration.ZERO : Duration.ofNanos(guard.nanosOf(call));
   }
 }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -40,6 +41,7 @@ final class ProposalCalls {
   private final Predicate<Step> mustWait;
   private final Supplier<RaftException> stopped;
   private final BooleanSupplier onOwnLoop;
+  private final AtomicLong failedCommands = new AtomicLong();
 
   /**
    * The calls that wait because the leader is busy, in the order of their arrival. The value is a
@@ -93,9 +95,19 @@ final class ProposalCalls {
     return new ProposalCall(type, data, extensions, Optional.of(deadline));
   }
 
+  /** Creates a future whose failure {@link #failedCommands} counts. May be called on any thread. */
+  ServerFuture<Applied> commandFuture() {
+    return new CommandFuture(callbacks, onOwnLoop, failedCommands);
+  }
+
+  /** Returns how many futures of commands have failed. May be called on any thread. */
+  long failedCommands() {
+    return failedCommands.get();
+  }
+
   /** One call and its caller. */
   final class ProposalCall implements ProposalBatch {
-    final ServerFuture<Applied> future = new ServerFuture<>(callbacks, onOwnLoop);
+    final ServerFuture<Applied> future;
     private final Entry.Type type;
     private final ByteString data;
     private final ByteString extensions;
@@ -112,6 +124,8 @@ final class ProposalCalls {
       this.data = data;
       this.extensions = extensions;
       this.deadline = deadline;
+      future =
+          type == Entry.Type.COMMAND ? commandFuture() : new ServerFuture<>(callbacks, onOwnLoop);
     }
 
     @Override

@@ -2,13 +2,12 @@ package io.raftlessons.replication;
 
 import io.raftlessons.core.Effects;
 import io.raftlessons.core.RaftCore;
-import io.raftlessons.core.Standing;
+import io.raftlessons.core.Role;
 import io.raftlessons.core.StepObserver;
 import io.raftlessons.replication.Replica.Indexes;
-import java.time.Duration;
-import java.util.Map;
-import java.util.Optional;
+import java.util.Collections;
 import java.util.OptionalLong;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
@@ -22,10 +21,19 @@ final class PublishedState implements StepObserver {
   private final Runnable learnedLogTime;
   private boolean knowsLogTime;
   private volatile Indexes indexes;
-  private volatile OptionalLong leaderHeardAt = OptionalLong.empty();
+  private volatile long leaderHeardAt;
+  private volatile boolean hasHadLeader;
+  private volatile SortedMap<String, Long> followerLag = Collections.emptySortedMap();
   private volatile Reads.Counts readCounts = new Reads.Counts(0, 0);
 
+  /** The number of terms in which this server was a candidate since its start. */
+  private volatile long elections;
+
+  /** The latest of those terms; 0 if there is none. */
+  private long lastElectionTerm;
+
   /**
+   * @param now the start time, in nanoseconds of the raft loop
    * @param next is called after this observer, for every step
    * @param learnedLogTime runs once, after the step in which this server has learned log time
    */
@@ -33,6 +41,7 @@ final class PublishedState implements StepObserver {
       RaftLog log,
       Replication replication,
       Reads reads,
+      long now,
       StepObserver next,
       Runnable learnedLogTime) {
     this.learnedLogTime = learnedLogTime;
@@ -40,6 +49,7 @@ final class PublishedState implements StepObserver {
     this.replication = replication;
     this.reads = reads;
     this.next = next;
+    leaderHeardAt = now;
     indexes = currentIndexes();
   }
 
@@ -51,15 +61,33 @@ final class PublishedState implements StepObserver {
   @Override
   public void stepped(RaftCore core, Object input, Effects effects) {
     indexes = currentIndexes();
-    if (leaderHeardAt.isPresent() || !core.leader().isEmpty()) {
-      leaderHeardAt = OptionalLong.of(core.leaderHeardAt());
+    leaderHeardAt = core.leaderHeardAt();
+    if (!core.leader().isEmpty()) {
+      hasHadLeader = true;
     }
+    followerLag = currentLag();
+    countElection(core);
     readCounts = reads.counts();
     if (!knowsLogTime && logTimeAhead().isPresent()) {
       knowsLogTime = true;
       learnedLogTime.run();
     }
     next.stepped(core, input, effects);
+  }
+
+  private SortedMap<String, Long> currentLag() {
+    SortedMap<String, Long> lag = new TreeMap<>();
+    for (String follower : replication.followers()) {
+      lag.put(follower, log.lastIndex() - replication.progress(follower).matchIndex());
+    }
+    return lag;
+  }
+
+  private void countElection(RaftCore core) {
+    if (core.role() != Role.FOLLOWER && core.currentTerm() > lastElectionTerm) {
+      lastElectionTerm = core.currentTerm();
+      elections = elections + 1;
+    }
   }
 
   @Override
@@ -79,42 +107,29 @@ final class PublishedState implements StepObserver {
     return indexes;
   }
 
+  /** Returns whether this server has led, or has heard from a leader, since its start. */
+  boolean hasHadLeader() {
+    return hasHadLeader;
+  }
+
   /**
-   * Returns when this server last heard from a leader, in nanoseconds of the raft loop's clock;
-   * empty if it never has.
+   * Returns when this server last led or heard from a leader, in nanoseconds of the raft loop's
+   * clock; its start time if neither has happened.
    */
-  OptionalLong leaderHeardAt() {
+  long leaderHeardAt() {
     return leaderHeardAt;
   }
 
-  /**
-   * Returns statistics under HashiCorp's names, as far as lessons 1 and 2 have them, and two
-   * additional ones about reads.
-   *
-   * @param lastContact how long ago a leader was heard; empty if never
-   */
-  Map<String, String> stats(Standing standing, int peers, Optional<Duration> lastContact) {
-    Standing.Status now = standing.status();
-    Indexes at = indexes;
-    Reads.Counts counts = readCounts;
-    Map<String, String> stats = new TreeMap<>();
-    stats.put("state", standing.stateOf(now));
-    stats.put("term", Long.toString(now.term()));
-    stats.put("leader", now.leader());
-    stats.put("failure", now.failure().map(Throwable::toString).orElse("none"));
-    stats.put("last_contact", lastContact.map(PublishedState::text).orElse("never"));
-    stats.put("num_peers", Integer.toString(peers));
-    stats.put("last_log_index", Long.toString(at.lastLogIndex()));
-    stats.put("last_log_term", Long.toString(at.lastLogTerm()));
-    stats.put("commit_index", Long.toString(at.commitIndex()));
-    stats.put("applied_index", Long.toString(at.lastApplied()));
-    stats.put("fsm_pending", Long.toString(at.commitIndex() - at.lastApplied()));
-    stats.put("read_rounds", Long.toString(counts.rounds()));
-    stats.put("reads_confirmed", Long.toString(counts.confirmed()));
-    return stats;
+  /** Returns how many entries each follower has not acknowledged. The map never changes. */
+  SortedMap<String, Long> followerLag() {
+    return followerLag;
   }
 
-  private static String text(Duration contact) {
-    return contact.isZero() ? "0" : contact.toMillis() + "ms";
+  long elections() {
+    return elections;
+  }
+
+  Reads.Counts readCounts() {
+    return readCounts;
   }
 }

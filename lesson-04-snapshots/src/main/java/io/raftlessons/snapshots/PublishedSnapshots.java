@@ -3,6 +3,7 @@ package io.raftlessons.snapshots;
 import io.raftlessons.core.Effects;
 import io.raftlessons.core.RaftCore;
 import io.raftlessons.core.StepObserver;
+import io.raftlessons.replication.RaftMetrics.SnapshotMetrics;
 import io.raftlessons.snapshots.Snapshots.Sending;
 import io.raftlessons.wire.SnapshotMeta;
 import java.util.Collections;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +32,9 @@ final class PublishedSnapshots implements StepObserver {
 
   /** The announced snapshot that has reached the raft loop in this step; null if none has. */
   private @Nullable SnapshotMeta arrived;
+
+  /** The number of snapshots that were announced. */
+  private final AtomicLong taken = new AtomicLong();
 
   private Consumer<String> ended = peer -> {};
   private Runnable afterStep = () -> {};
@@ -61,6 +66,7 @@ final class PublishedSnapshots implements StepObserver {
    */
   void announce(SnapshotMeta meta) {
     announced.set(meta);
+    taken.incrementAndGet();
   }
 
   /** Notes that the current step has passed an announced snapshot to {@link Snapshots#taken}. */
@@ -105,16 +111,13 @@ final class PublishedSnapshots implements StepObserver {
     return ownIsNewest ? Optional.ofNullable(own) : known;
   }
 
-  /**
-   * Adds HashiCorp's statistics, and an additional one for each follower that gets or has refused a
-   * snapshot.
-   */
+  SnapshotMetrics metrics(long failures) {
+    SnapshotMeta newest = latest().orElse(SnapshotMeta.getDefaultInstance());
+    return new SnapshotMetrics(newest.getIndex(), newest.getTerm(), taken.get(), failures);
+  }
+
+  /** Adds a statistic for each follower that gets or has refused a snapshot. */
   void addTo(Map<String, String> stats) {
-    Optional<SnapshotMeta> newest = latest();
-    long index = newest.map(SnapshotMeta::getIndex).orElse(0L);
-    long term = newest.map(SnapshotMeta::getTerm).orElse(0L);
-    stats.put("last_snapshot_index", Long.toString(index));
-    stats.put("last_snapshot_term", Long.toString(term));
     sending.forEach(
         (peer, to) ->
             stats.put("snapshot_sending_" + peer, to.offset() + "/" + to.meta().getSize()));

@@ -286,6 +286,11 @@ final class SnapshotIo {
     stats.put("snapshot_store_failures", storeFailures.describe());
   }
 
+  /** Returns the number of all such failures. May be called on any thread. */
+  long failureCount() {
+    return readFailures.total() + storeFailures.total();
+  }
+
   /** Returns the configuration of a snapshot as a log entry. */
   static Entry configurationOf(SnapshotMeta meta) {
     return Entry.newBuilder()

@@ -249,6 +249,11 @@ final class SnapshotTaker {
     return failures.describe();
   }
 
+  /** Returns the number of all failed attempts. May be called on any thread. */
+  long failureCount() {
+    return failures.total();
+  }
+
   private interface Question<T> {
     T of() throws IOException;
   }

@@ -57,7 +57,7 @@ final class SubmitCalls {
 
   /** Makes a call. May be called on any thread. */
   CompletableFuture<Applied> make(Replica replica, byte[] command, long deadline) {
-    ServerFuture<Applied> future = new ServerFuture<>(replica);
+    ServerFuture<Applied> future = replica.commandFuture();
     if (command.length > maxCommandBytes) {
       String why =
           "a command of " + command.length + " bytes; at most " + maxCommandBytes + " are taken";
