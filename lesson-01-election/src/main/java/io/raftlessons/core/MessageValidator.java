@@ -112,6 +112,7 @@ final class MessageValidator {
         && reply.getReadRound() >= 0
         && isCount(reply.getHintIndex())
         && isCount(reply.getLastIndex())
+        && isCount(reply.getAppliedIndex())
         && reply.getHintTerm() >= 0
         && reply.getHintTerm() <= term
         && isCount(reply.getTime());

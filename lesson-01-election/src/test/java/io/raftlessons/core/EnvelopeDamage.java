@@ -144,6 +144,10 @@ final class EnvelopeDamage {
         m -> m.getAppendEntriesReplyBuilder().setHintIndex(outOfRange()));
     add(
         kind,
+        "applied_index out of range",
+        m -> m.getAppendEntriesReplyBuilder().setAppliedIndex(outOfRange()));
+    add(
+        kind,
         "hint_term out of range",
         m -> m.getAppendEntriesReplyBuilder().setHintTerm(outOfRange()));
     add(

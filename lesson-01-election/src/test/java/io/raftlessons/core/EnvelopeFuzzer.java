@@ -217,6 +217,7 @@ public final class EnvelopeFuzzer {
                   .setPrevLogIndex(index)
                   .setCount(random.nextInt(4))
                   .setReadRound(random.nextInt(4))
+                  .setAppliedIndex(index)
                   .setHintIndex(near(index))
                   .setHintTerm(Math.min(messageTerm, random.nextInt(5))));
       case 6 -> message.setInstallSnapshot(InstallSnapshot.newBuilder().setOffset(near(index)));

@@ -7,14 +7,14 @@ import io.raftlessons.core.StepObserver;
 import io.raftlessons.replication.MachineGuard.Kind;
 import io.raftlessons.replication.MachineGuard.Running;
 import java.time.Duration;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns of a call of the state machine that does not return. The raft loop checks after each step.
- * A leader does not step down for such a call, because equally slow machines would then depose each
- * other in turn.
+ * Finds a call of the state machine that does not return, and warns of it. The raft loop checks
+ * after each step.
  */
 final class MachineWatch implements StepObserver {
   private static final Logger LOG = LoggerFactory.getLogger(MachineWatch.class);
@@ -41,9 +41,8 @@ final class MachineWatch implements StepObserver {
 
   @Override
   public void stepped(RaftCore core, Object input, Effects effects) {
-    Running call = guard.running();
-    // The time of a restore grows with the state, so no limit tells a slow one from a hung one.
-    if (call != null && call.kind() != Kind.RESTORE) {
+    Running call = watchedCall();
+    if (call != null) {
       check(call, core.role() == Role.LEADER);
     }
     next.stepped(core, input, effects);
@@ -52,6 +51,19 @@ final class MachineWatch implements StepObserver {
   @Override
   public void failed(Throwable cause) {
     next.failed(cause);
+  }
+
+  /** Returns the current call, unless it is a restore; null if there is no such call. */
+  private @Nullable Running watchedCall() {
+    Running call = guard.running();
+    // The time of a restore grows with the state, so no limit tells a slow one from a hung one.
+    return call == null || call.kind() == Kind.RESTORE ? null : call;
+  }
+
+  /** Returns when the current call began; empty without one, and for a restore. Thread-safe. */
+  OptionalLong watchedCallStart() {
+    Running call = watchedCall();
+    return call == null ? OptionalLong.empty() : OptionalLong.of(call.since());
   }
 
   private void check(Running call, boolean leads) {

@@ -38,6 +38,7 @@ public final class Progress {
 
   private long inflightBytes;
   private long readRound;
+  private long appliedIndex;
 
   /**
    * How often data was lost since the follower last received some. At most {@link #MANY_LOSSES}.
@@ -207,6 +208,18 @@ public final class Progress {
    */
   void answeredRound(long round) {
     readRound = Math.max(readRound, round);
+  }
+
+  /**
+   * Returns up to which index the follower's state machine has applied the log, according to its
+   * latest answer; 0 if that answer did not say. The index falls if the follower restarts.
+   */
+  public long appliedIndex() {
+    return appliedIndex;
+  }
+
+  void appliedIndex(long index) {
+    appliedIndex = index;
   }
 
   void describe(StringBuilder text) {

@@ -52,7 +52,8 @@ final class RaftWiring {
       SubmitReceiver receiver,
       Submissions submissions,
       SubmitCalls submits,
-      WaitingBarriers barriers) {}
+      WaitingBarriers barriers,
+      HungMachineTransfer hungMachine) {}
 
   /** The setup as the caller has passed it. */
   private final Raft.Setup given;
@@ -161,7 +162,8 @@ final class RaftWiring {
         receiver,
         submissions,
         submits,
-        new WaitingBarriers(submits));
+        new WaitingBarriers(submits),
+        new HungMachineTransfer(setup.config(), parts, transfer));
   }
 
   /** Creates the observers that log each turn's changes, and publish the state of the snapshots. */
@@ -193,7 +195,8 @@ final class RaftWiring {
                     protocol.restores(),
                     protocol.receiver(),
                     protocol.submissions(),
-                    protocol.barriers())),
+                    protocol.barriers(),
+                    protocol.hungMachine())),
             loaded.stored(),
             loaded.cursor(),
             host);
@@ -225,6 +228,7 @@ final class RaftWiring {
 
     RestoreCalls calls = new RestoreCalls(host, replica, protocol.restores(), snapshots);
     protocol.receiver().connect(replica);
+    protocol.hungMachine().connect(replica);
     SubmitCalls submits = protocol.submits();
     replica.onStop(submits::stop);
     replica.onStop(protocol.barriers()::stop);

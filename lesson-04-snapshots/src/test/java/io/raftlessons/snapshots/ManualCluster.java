@@ -30,6 +30,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,6 +95,9 @@ final class ManualCluster {
 
   /** Returns whether a message is lost. */
   Predicate<Envelope> lost = message -> false;
+
+  /** Returns the message that arrives in place of a sent one. */
+  UnaryOperator<Envelope> altered = UnaryOperator.identity();
 
   /** Receives the effects of every step before they are carried out. */
   BiConsumer<String, Effects> stepped = (id, effects) -> {};
@@ -252,7 +256,7 @@ final class ManualCluster {
         && !message.getInstallSnapshot().getData().isEmpty()) {
       chunks++;
     }
-    to.deliver(message);
+    to.deliver(altered.apply(message));
   }
 
   /** Lets time pass until a call is answered, but at most 10 seconds. */
