@@ -78,16 +78,17 @@ public final class DraftLedger implements StateMachine {
   @Override
   public Snapshot snapshot() {
     var view = tables().stream().map(Collections::unmodifiableMap).toList();
-    return Snapshot.ofData(
-        out -> {
-          for (Map<String, Long> table : view) {
-            out.writeInt(table.size());
-            for (Map.Entry<String, Long> row : table.entrySet()) {
-              out.writeUTF(row.getKey());
-              out.writeLong(row.getValue());
-            }
-          }
-        });
+    return Snapshot.frozen(
+        Snapshot.ofData(
+            out -> {
+              for (Map<String, Long> table : view) {
+                out.writeInt(table.size());
+                for (Map.Entry<String, Long> row : table.entrySet()) {
+                  out.writeUTF(row.getKey());
+                  out.writeLong(row.getValue());
+                }
+              }
+            }));
   }
 
   @Override

@@ -27,24 +27,27 @@ final class SnapshotFormat {
 
   private SnapshotFormat() {}
 
-  /** Writes all rows in the order of their keys, so equal states have equal bytes. */
+  /**
+   * Writes all rows in the order of their keys, so equal states have equal bytes. Closes the
+   * stream.
+   */
   static void write(Database database, OutputStream stream) throws SQLException, IOException {
-    var out = new DataOutputStream(new BufferedOutputStream(stream));
-    out.writeInt(VERSION);
-    for (Table table : TABLES) {
-      try (PreparedStatement select =
-              database.prepare("SELECT * FROM " + table.name() + " ORDER BY 1");
-          ResultSet rows = select.executeQuery()) {
-        while (rows.next()) {
-          out.writeBoolean(true);
-          for (int column = 1; column <= table.columns(); column++) {
-            out.writeUTF(rows.getString(column));
+    try (var out = new DataOutputStream(new BufferedOutputStream(stream))) {
+      out.writeInt(VERSION);
+      for (Table table : TABLES) {
+        try (PreparedStatement select =
+                database.prepare("SELECT * FROM " + table.name() + " ORDER BY 1");
+            ResultSet rows = select.executeQuery()) {
+          while (rows.next()) {
+            out.writeBoolean(true);
+            for (int column = 1; column <= table.columns(); column++) {
+              out.writeUTF(rows.getString(column));
+            }
           }
         }
+        out.writeBoolean(false);
       }
-      out.writeBoolean(false);
     }
-    out.flush();
   }
 
   /** Replaces all rows by those in the stream. The caller provides the transaction. */

@@ -21,7 +21,7 @@ class DraftLedgerTest {
   enum Mistake {
     OWN_CLOCK("System.currentTimeMillis()", "command.timeMillis()", "clock"),
     RECEIPTS_NOT_IN_SNAPSHOT("List.of(balances)", "List.of(balances, receipts)", "restore"),
-    CHANGING_VIEW("Collections::unmodifiableMap", "Map::copyOf", "view that does not change");
+    CHANGING_VIEW("Collections::unmodifiableMap", "Map::copyOf", "frozen view must not change");
 
     final String wrong;
     final String right;

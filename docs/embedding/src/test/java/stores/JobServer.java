@@ -36,7 +36,7 @@ final class JobServer {
     @Override
     public Snapshot snapshot() {
       byte[] lines = String.join("\n", all).getBytes(UTF_8);
-      return out -> out.write(lines);
+      return Snapshot.ofData(out -> out.write(lines));
     }
 
     @Override

@@ -2,7 +2,9 @@ package io.raftlessons.replication;
 
 import io.raftlessons.replication.MachineGuard.Kind;
 import io.raftlessons.runtime.EventLoop;
+import io.raftlessons.runtime.OwnThreads;
 import io.raftlessons.wire.Entry;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -11,12 +13,14 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs the state machine on the apply loop. That loop has its own thread, so a slow state machine
  * cannot keep the server from processing the leader's messages. Batches that have waited for a busy
  * machine are merged, up to the {@link MergeLimit}. Queries, views and snapshots reach the machine
- * between two batches.
+ * between two batches. While a view that is not frozen is written, all of them wait.
  *
  * <p>Only the apply loop changes the fields. Their invariants hold between two tasks of that loop,
  * until the machine has {@linkplain MachineGuard#hasEnded ended}.
@@ -47,9 +51,14 @@ final class Applier {
   /**
    * A request for a view of the state machine. One of the two functions is called, unless the
    * server stops before that.
+   *
+   * @param writer the thread that will write the view
    */
-  private record ViewRequest(Consumer<MachineView> taken, Consumer<Throwable> failed) {}
+  private record ViewRequest(
+      OwnThreads.Handle writer, Consumer<MachineView> taken, Consumer<Throwable> failed) {}
 
+  private static final Logger LOG = LoggerFactory.getLogger(Applier.class);
+  private static final Duration REPORTED_PAUSE = Duration.ofSeconds(1);
   private static final byte[] NOTHING = new byte[0];
 
   private final EventLoop loop;
@@ -72,7 +81,7 @@ final class Applier {
   /**
    * The committed entries after {@link #lastApplied} in the order of the log, with the views and
    * snapshots at their places between them. Invariant: the queue is empty unless {@link
-   * #isRunPosted} is true or {@link #parts} is storing a part.
+   * #isRunPosted} is true, {@link #parts} is storing a part, or the machine is paused.
    */
   private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
 
@@ -91,7 +100,7 @@ final class Applier {
   /**
    * The waiting reads, ordered by index, so that a read of an old index never waits for one of a
    * newer index. Invariant: each index is above {@link #lastApplied}, unless {@link #isRunPosted}
-   * is true.
+   * is true or the machine is paused.
    */
   private final PriorityQueue<Read> reads =
       new PriorityQueue<>(Comparator.comparingLong(Read::index).thenComparingLong(Read::sequence));
@@ -157,7 +166,7 @@ final class Applier {
   }
 
   private void runWaiting() {
-    while (!parts.isStoring() && !waiting.isEmpty()) {
+    while (!parts.isStoring() && !guard.isPaused() && !waiting.isEmpty()) {
       waiting.remove().run();
     }
   }
@@ -211,7 +220,11 @@ final class Applier {
     if (!behind.isEmpty()) {
       waiting.addFirst(new Committed(behind));
     }
-    parts.store(part);
+    if (guard.isPaused()) { // A postponed view has followed the entries before the part.
+      waiting.addFirst(new Committed(List.of(part)));
+    } else {
+      parts.store(part);
+    }
   }
 
   private void partApplied(Entry part) {
@@ -246,14 +259,15 @@ final class Applier {
 
   /**
    * Takes a view of the state machine between two batches, on the apply loop. While a restore is
-   * incomplete, or a durable machine is ahead of the applied entries, the view waits. May be called
-   * on any thread.
+   * incomplete, or a durable machine is ahead of the applied entries, the view waits. Call this
+   * method on the thread that will write the view.
    *
    * @param failed is called on the apply loop if the machine cannot provide a view. The state is
    *     not harmed, so the machine continues to apply entries
    */
   void view(Consumer<MachineView> taken, Consumer<Throwable> failed) {
-    inOrder(() -> viewNow(new ViewRequest(taken, failed)));
+    ViewRequest request = new ViewRequest(OwnThreads.current(), taken, failed);
+    inOrder(() -> viewNow(request));
   }
 
   private void retryViews() {
@@ -263,6 +277,10 @@ final class Applier {
   }
 
   private void viewNow(ViewRequest request) {
+    if (guard.isPaused()) { // Several postponed views have become possible together.
+      waiting.addFirst(() -> viewNow(request));
+      return;
+    }
     if (parts.isIncomplete()) {
       postpone(request); // a snapshot here would let the log drop the first parts
       return;
@@ -271,7 +289,7 @@ final class Applier {
       postpone(request); // the view would contain commands after its index
       return;
     }
-    guard.inspect(Kind.SNAPSHOT, () -> request.taken().accept(takeView()), request.failed());
+    guard.inspect(Kind.SNAPSHOT, () -> takeView(request), request.failed());
   }
 
   private void postpone(ViewRequest request) {
@@ -287,8 +305,39 @@ final class Applier {
     return viewPostponedAt == index;
   }
 
-  private MachineView takeView() {
-    return new MachineView(lastApplied, configuration, cursor.machine().snapshot());
+  private void takeView(ViewRequest request) {
+    StateMachine.Snapshot state = MachineGuard.viewOf(cursor.machine());
+    MachineView view = new MachineView(lastApplied, configuration, state);
+    if (!view.isFrozen()) {
+      guard.beginPause(request.writer());
+    }
+    try {
+      request.taken().accept(view);
+    } catch (Throwable notPassedOn) {
+      if (!view.isFrozen()) {
+        guard.endPause();
+      }
+      throw notPassedOn;
+    }
+  }
+
+  /** Lets the machine continue if it has stood still for a view. May be called on any thread. */
+  void viewWritten(MachineView view) {
+    if (!view.isFrozen()) {
+      loop.execute(this::endPause);
+    }
+  }
+
+  private void endPause() {
+    Duration pause = Duration.ofNanos(guard.endPause());
+    if (pause.compareTo(REPORTED_PAUSE) > 0) {
+      LOG.warn(
+          "the state machine stood still for {} ms while its snapshot was written, so commands and"
+              + " queries waited. To avoid that pause, let snapshot() copy the state, and return"
+              + " Snapshot.frozen(view) with a view of that copy",
+          pause.toMillis());
+    }
+    resume();
   }
 
   /**
@@ -330,6 +379,7 @@ final class Applier {
 
   private void serveReads() {
     while (!guard.hasEnded()
+        && !guard.isPaused()
         && !reads.isEmpty()
         && reads.element().index() <= lastApplied.index()) {
       Read read = reads.remove();
@@ -343,7 +393,7 @@ final class Applier {
   /** Stops applying entries and answering reads. May be called on any thread. */
   void stop() {
     guard.end();
-    loop.execute(this::serveReads);
+    loop.execute(this::resume); // frees the snapshots that have waited for the end of a pause
   }
 
   /** Applies all entries in one call, and adapts the {@link MergeLimit} to its time. */

@@ -6,6 +6,7 @@ import io.raftlessons.runtime.OwnThreads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>After a failed change, the state is unknown, so the machine gets no further call.
  *   <li>A call leaves no interrupt flag behind on the library's threads.
  *   <li>A failed read or write of a snapshot fails the call, even if the machine ignores it.
- *   <li>A view that has not flushed its own buffer fails its snapshot.
+ *   <li>A view that has not closed its stream fails its snapshot.
  * </ul>
  *
  * <p>An instance guards the calls of one apply loop. The static methods may run on any thread.
@@ -38,11 +39,12 @@ public final class MachineGuard {
     void run() throws IOException;
   }
 
-  /** The kinds of calls on the apply loop. */
+  /** The kinds of calls during which the machine gets no other call. */
   enum Kind {
     APPLY("apply"),
     RESTORE("restore"),
     SNAPSHOT("snapshot"),
+    WRITE("writeTo"),
     QUERY("a query");
 
     /** The name of the call in messages. */
@@ -68,6 +70,9 @@ public final class MachineGuard {
 
   /** The current call; null between two calls. */
   private volatile @Nullable Running running;
+
+  /** The write of a view for which the machine stands still; null if there is none. */
+  private volatile @Nullable Running pause;
 
   /**
    * @param clock returns the time of the apply loop in nanoseconds
@@ -135,9 +140,34 @@ public final class MachineGuard {
     return ended;
   }
 
-  /** Returns the current call of the apply loop; null if there is none. Thread-safe. */
+  /**
+   * Notes that the machine must get no call until {@link #endPause}.
+   *
+   * @param writer the thread that writes the view
+   */
+  void beginPause(OwnThreads.Handle writer) {
+    pause = new Running(Kind.WRITE, clock.getAsLong(), writer);
+  }
+
+  /** Lets the machine get calls again, and returns the length of the pause in nanoseconds. */
+  long endPause() {
+    long nanos = nanosOf(Objects.requireNonNull(pause));
+    pause = null;
+    return nanos;
+  }
+
+  /** Returns whether calls must wait for a view. An ended machine refuses them. Thread-safe. */
+  boolean isPaused() {
+    return pause != null && !ended;
+  }
+
+  /**
+   * Returns the current call of the apply loop, or the write for which the machine stands still;
+   * null if there is neither. Thread-safe.
+   */
   @Nullable Running running() {
-    return running;
+    Running call = running;
+    return call == null ? pause : call;
   }
 
   /** Returns for how many nanoseconds a call has been running. Thread-safe. */
@@ -177,12 +207,18 @@ public final class MachineGuard {
     }
   }
 
+  /** Returns a view of a machine. That of a durable machine counts as frozen. */
+  public static Snapshot viewOf(StateMachine machine) {
+    Snapshot view = machine.snapshot();
+    return machine instanceof DurableStateMachine ? Snapshot.frozen(view) : view;
+  }
+
   /**
    * Lets a view write its whole content through a buffered stream. The sink stays open.
    *
    * @param isShutDown ends the stream, so that a shutdown does not wait for a large snapshot
-   * @throws IOException the exception of the first failed write, or else that of the view. Also if
-   *     the view may have left bytes in a buffer of its own
+   * @throws IOException the exception of the first failed write, or else that of the view. An
+   *     {@link UnclosedSnapshotException} if the view has not closed the stream
    */
   public static void write(Snapshot view, OutputStream sink, BooleanSupplier isShutDown)
       throws IOException {

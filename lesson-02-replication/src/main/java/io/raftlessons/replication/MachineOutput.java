@@ -11,7 +11,12 @@ import java.io.OutputStream;
 final class MachineOutput extends OutputStream {
   private final OutputStream out;
   private final StreamFailure failure;
-  private final FlushCheck check = new FlushCheck(CallingBuffers::find);
+
+  /**
+   * Whether the view has closed the stream after its last write. A view may write again after a
+   * close, because a library such as Jackson closes the stream after each value.
+   */
+  private boolean isClosed;
 
   MachineOutput(OutputStream sink, StreamFailure failure) {
     out = new BufferedOutputStream(sink);
@@ -30,30 +35,31 @@ final class MachineOutput extends OutputStream {
 
   @Override
   public void write(int oneByte) throws IOException {
-    check.wroteByte();
+    isClosed = false;
     guarded(() -> out.write(oneByte));
   }
 
   @Override
   public void write(byte[] bytes, int from, int length) throws IOException {
-    check.wroteArray(length);
+    isClosed = false;
     guarded(() -> out.write(bytes, from, length));
   }
 
   @Override
   public void flush() throws IOException {
-    check.flushed();
     guarded(out::flush);
   }
 
   @Override
   public void close() {
-    check.closed();
+    isClosed = true;
   }
 
-  /** Passes the remaining bytes to the sink, unless the view has left some in its own buffer. */
+  /** Passes the remaining bytes to the sink, if the view has closed the stream. */
   void finish() throws IOException {
-    check.requireComplete();
+    if (!isClosed) {
+      throw new UnclosedSnapshotException();
+    }
     guarded(out::flush);
   }
 }

@@ -3,10 +3,10 @@ package io.raftlessons.replication;
 import java.io.IOException;
 
 /**
- * A view that holds a resource, such as a read transaction of a database (HashiCorp:
+ * A frozen view that holds a resource, such as a read transaction of a database (HashiCorp:
  * FSMSnapshot.Release). Any {@link StateMachine#snapshot} may return such a view.
  */
-public interface ReleasableSnapshot extends StateMachine.Snapshot {
+public interface ReleasableSnapshot extends FrozenSnapshot {
   /**
    * Frees the resource. The server calls this method exactly once: after {@link #writeTo} has
    * returned or thrown, or instead of that call if the snapshot store fails or the server stops.

@@ -3,6 +3,7 @@ package io.raftlessons.replication;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedWriter;
+import java.io.DataOutput;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,7 +27,8 @@ import java.util.List;
  *
  * <p>An <em>exception</em> below means everything that a call can throw: also an {@link Error}, and
  * a checked exception of Kotlin or Lombok. If a call of {@code apply}, {@code snapshot} or a query
- * has not returned after three seconds, the server logs its stack, and continues to wait.
+ * has not returned after three seconds, the server logs its stack, and continues to wait. The same
+ * holds for a view for which the machine stands still.
  */
 public interface StateMachine {
   /**
@@ -71,12 +73,16 @@ public interface StateMachine {
   List<byte[]> apply(List<Command> batch);
 
   /**
-   * Returns a consistent view of the state. This method must be fast. The view must stay valid
-   * while later commands are applied or a snapshot is restored. A view that holds a resource
-   * implements {@link ReleasableSnapshot}.
+   * Returns a view of the state, which the server then writes. By default, the machine gets no
+   * other call until {@link Snapshot#writeTo} has returned, so the view may read the machine's
+   * fields. A machine with a large state avoids that pause with {@link Snapshot#frozen}.
    *
    * <p>If this method or {@link Snapshot#writeTo} throws an exception, the server continues without
    * this snapshot and tries again later. So this method must not change the state.
+   *
+   * <p>The start of a server calls this method once on the empty machine, and writes the view to a
+   * stream that stores nothing. The start fails if the view does not close that stream. A {@link
+   * DurableStateMachine} gets no such call.
    */
   Snapshot snapshot();
 
@@ -94,7 +100,7 @@ public interface StateMachine {
 
   /** A view of the state. {@link #ofText} and {@link #ofData} create one. */
   interface Snapshot {
-    /** Code that writes a state to a {@code Writer} or a stream, which it need not flush. */
+    /** Code that writes a state to an output, which it neither flushes nor closes. */
     interface Content<T> {
       void writeTo(T out) throws IOException;
     }
@@ -103,37 +109,54 @@ public interface StateMachine {
      * Returns a view that writes text in UTF-8, and then closes the stream. Half of a surrogate
      * pair fails the snapshot, because a restore would return another character.
      */
-    static Snapshot ofText(Content<Writer> content) {
+    static Snapshot ofText(Content<TextOutput> content) {
       return out -> {
-        Writer text = new BufferedWriter(new OutputStreamWriter(out, UTF_8.newEncoder()));
-        content.writeTo(text);
-        text.close();
-      };
-    }
-
-    /** Returns a view that writes binary data, and then closes the stream. */
-    static Snapshot ofData(Content<DataOutputStream> content) {
-      return out -> {
-        DataOutputStream data = new DataOutputStream(out);
-        content.writeTo(data);
-        data.close();
+        try (Writer text = new BufferedWriter(new OutputStreamWriter(out, UTF_8.newEncoder()))) {
+          content.writeTo(new TextOutput(text));
+        }
       };
     }
 
     /**
-     * Writes the state. Called on a different thread than {@link StateMachine#apply}. The method
-     * may close the stream. A slow call also delays the snapshots that this server sends and
-     * receives.
+     * Returns a view that writes binary data, and then closes the stream. The output is no stream,
+     * so a buffer around it does not compile. For a library that needs a stream, implement {@link
+     * #writeTo}.
+     */
+    static Snapshot ofData(Content<DataOutput> content) {
+      return out -> {
+        try (DataOutputStream data = new DataOutputStream(out)) {
+          content.writeTo(new StreamlessDataOutput(data));
+        }
+      };
+    }
+
+    /**
+     * Declares that no later command or restore changes what a view writes, for example because the
+     * view writes a copy of the state. The machine then continues while the view is written.
+     */
+    static FrozenSnapshot frozen(Snapshot view) {
+      // A wrapper would hide the method release of a ReleasableSnapshot.
+      return view instanceof FrozenSnapshot frozen ? frozen : view::writeTo;
+    }
+
+    /**
+     * Writes the state, and closes the stream after its last write. Otherwise the snapshot fails.
+     * Close the <b>outermost</b> stream or {@code Writer}, so that each buffer passes its bytes on:
      *
-     * <p>The stream is buffered, and the server flushes it. A failed write fails the snapshot, even
-     * if this method swallows the exception.
+     * <pre>{@code
+     * return out -> {
+     *   try (var data = new DataOutputStream(new GZIPOutputStream(out))) {
+     *     data.writeLong(count);
+     *   }
+     * };
+     * }</pre>
      *
-     * <p>The snapshot also fails if this method neither writes to the stream nor closes it, or if
-     * it has written through a {@code Writer}, {@code BufferedOutputStream}, {@code
-     * DeflaterOutputStream} or {@code ObjectOutputStream} that it has not flushed or closed. Close
-     * the outermost one, because the server cannot detect every cut: it misses a buffer that has
-     * never been full if other bytes precede it, a gzip stream that is only flushed, and buffers of
-     * other classes. It inspects only a sample of the writes of a large snapshot.
+     * <p>If this method closes only {@code out}, and not a buffer around it, the snapshot lacks its
+     * end. The server cannot detect that.
+     *
+     * <p>The stream is buffered. A failed write fails the snapshot, even if this method swallows
+     * the exception. The call runs on a different thread than {@link StateMachine#apply}. A slow
+     * call also delays the snapshots that this server sends and receives.
      */
     void writeTo(OutputStream out) throws IOException;
   }

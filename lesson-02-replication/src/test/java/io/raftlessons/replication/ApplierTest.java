@@ -27,6 +27,7 @@ class ApplierTest {
   private Function<List<StateMachine.Command>, List<byte[]>> answers =
       batch -> batch.stream().map(StateMachine.Command::data).toList();
   private boolean snapshots;
+  private boolean areViewsFrozen = true;
   private final Applier applier =
       new Applier(
           loop,
@@ -44,7 +45,8 @@ class ApplierTest {
 
     @Override
     public Snapshot snapshot() {
-      return snapshots ? out -> {} : super.snapshot();
+      Snapshot view = snapshots ? Snapshot.ofData(out -> {}) : super.snapshot();
+      return areViewsFrozen ? Snapshot.frozen(view) : view;
     }
   }
 
@@ -221,6 +223,41 @@ class ApplierTest {
     assertThat(viewFailures).singleElement().asString().contains("no snapshots");
     assertThat(failures).isEmpty();
     assertThat(done).hasSize(2);
+  }
+
+  /** Requests views that are not frozen during a restore, and ends it with these entries. */
+  private List<MachineView> postponeViews(int count, List<Entry> next) {
+    snapshots = true;
+    areViewsFrozen = false;
+    keepParts();
+    applier.apply(List.of(part(1)));
+    loop.runAll();
+    applier.parts().kept();
+    List<MachineView> taken = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      applier.view(taken::add, viewFailures::add);
+    }
+    applier.apply(next);
+    loop.runAll();
+    return taken;
+  }
+
+  @Test
+  void nextRestoreWaitsForTheWriteOfAPostponedView() {
+    List<MachineView> taken = postponeViews(1, List.of(noop(2), part(3)));
+    assertThat(kept).containsExactly("part 1");
+    applier.viewWritten(taken.getFirst());
+    loop.runAll();
+    assertThat(kept).containsExactly("part 1", "part 3");
+  }
+
+  @Test
+  void secondPostponedViewWaitsForTheWriteOfTheFirst() {
+    List<MachineView> taken = postponeViews(2, List.of(noop(2)));
+    assertThat(taken).hasSize(1);
+    applier.viewWritten(taken.getFirst());
+    loop.runAll();
+    assertThat(taken).hasSize(2);
   }
 
   @Test

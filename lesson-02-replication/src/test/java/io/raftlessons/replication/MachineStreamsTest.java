@@ -171,13 +171,18 @@ class MachineStreamsTest {
 
   @Test
   void failureOfTheServersOwnFlushFailsTheSnapshot() {
-    assertThatWriteFails(out -> out.write(1));
+    assertThatWriteFails(
+        out -> {
+          try (out) {
+            out.write(1);
+          }
+        });
   }
 
   @Test
   void viewNeedNotFlushTheServersBuffer() throws IOException {
     ByteArrayOutputStream sink = new ByteArrayOutputStream();
-    MachineGuard.write(out -> out.write(7), sink, () -> false);
+    MachineGuard.write(Snapshot.ofData(out -> out.write(7)), sink, () -> false);
     assertThat(sink.toByteArray()).containsExactly(7);
   }
 }

@@ -199,9 +199,9 @@ public final class RaftBuilder {
    *     in this directory, or if the group has outgrown {@link #bootstrap()}. The message says what
    *     to do
    * @throws IllegalArgumentException if another server uses the machine in memory or has applied a
-   *     command or a snapshot to it, if the first configuration is invalid, if the settings
-   *     contradict those of the transport, or if the server listens on {@code 0.0.0.0} without an
-   *     advertised address
+   *     command or a snapshot to it, if the machine's view does not close its stream, if the first
+   *     configuration is invalid, if the settings contradict those of the transport, or if the
+   *     server listens on {@code 0.0.0.0} without an advertised address
    */
   public Raft open(Path directory, StateMachine machine) throws IOException {
     return open(in(directory), machine);
@@ -457,6 +457,7 @@ public final class RaftBuilder {
     owned.add(transport::close);
     MachineClaim claim = new MachineClaim(machine);
     owned.add(claim);
+    SnapshotTrial.requireClosedStream(machine);
     Stores stores = storage.open(owned);
     String address = start(transport); // first, so that no group begins with an unusable address
     preparation.of(stores, address);

@@ -1,6 +1,7 @@
 package io.raftlessons.snapshots;
 
 import com.google.protobuf.ByteString;
+import io.raftlessons.core.FailStopLoop;
 import io.raftlessons.core.StepObserver;
 import io.raftlessons.membership.CampaignLog;
 import io.raftlessons.membership.ConfigurationHistory;
@@ -12,7 +13,6 @@ import io.raftlessons.replication.MachineCursor;
 import io.raftlessons.replication.Replica;
 import io.raftlessons.replication.StateMachine;
 import io.raftlessons.replication.Stored;
-import io.raftlessons.runtime.EventLoop;
 import io.raftlessons.runtime.Host;
 import io.raftlessons.runtime.StableStore;
 import io.raftlessons.wire.HardState;
@@ -214,11 +214,23 @@ final class RaftWiring {
   private Raft connectAndStart(
       Replica replica, Protocol protocol, PublishedSnapshots published, Stored stored) {
     Snapshots snapshotPart = protocol.snapshotPart();
-    EventLoop loop = host.loop("snapshot");
-    SnapshotIo snapshotIo = new SnapshotIo(loop, snapshots, replica, snapshotPart, published);
+    // Failures of the machine and the store are handled. Any other error may lose a task between
+    // two loops, and then the waiting callers would never get an answer.
+    SnapshotLoop loop = new SnapshotLoop(new FailStopLoop(host.loop("snapshot"), replica::fail));
+    SnapshotReadBack readBack = new SnapshotReadBack(snapshots, replica::isShutDown);
+    SnapshotIo snapshotIo =
+        new SnapshotIo(loop, snapshots, readBack, replica, snapshotPart, published);
     SnapshotTaker taker =
         new SnapshotTaker(
-            host, snapshots, snapshotConfig, replica, snapshotPart, published, stored.log());
+            host,
+            loop,
+            snapshots,
+            readBack,
+            snapshotConfig,
+            replica,
+            snapshotPart,
+            published,
+            stored.log());
     published.afterStep(
         () -> {
           taker.measureLog();

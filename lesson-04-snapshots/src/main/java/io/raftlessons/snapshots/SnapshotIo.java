@@ -66,6 +66,7 @@ final class SnapshotIo {
 
   private final EventLoop loop;
   private final SnapshotStore store;
+  private final SnapshotReadBack readBack;
   private final Replica replica;
   private final Snapshots snapshots;
   private final Map<String, Reading> reading = new TreeMap<>();
@@ -89,11 +90,13 @@ final class SnapshotIo {
   SnapshotIo(
       EventLoop loop,
       SnapshotStore store,
+      SnapshotReadBack readBack,
       Replica replica,
       Snapshots snapshots,
       PublishedSnapshots published) {
     this.loop = loop;
     this.store = store;
+    this.readBack = readBack;
     this.replica = replica;
     this.snapshots = snapshots;
     replica.on(LoadChunk.class, load -> loop.execute(() -> load(load)));
@@ -113,14 +116,15 @@ final class SnapshotIo {
       readFailures.succeeded();
     } catch (Throwable e) {
       closeReading(load.to());
-      replica.answer(step -> reportMissing(step, load));
+      boolean awaitsReadBack = readBack.isFailing();
+      replica.answer(step -> reportMissing(step, load, awaitsReadBack));
       readFailures.failed(e);
     }
   }
 
-  private void reportMissing(Step step, LoadChunk load) {
+  private void reportMissing(Step step, LoadChunk load, boolean awaitsReadBack) {
     snapshots.chunkMissing(step, load.to(), load.meta());
-    if (replica.viewAwaitsCommit()) {
+    if (awaitsReadBack || replica.viewAwaitsCommit()) {
       snapshots.replacementAwaitsCommit(step, load.to());
     }
   }

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
  * Lets a leader step down if its quorum waits for a snapshot that the leader cannot read. Usually
  * the leader takes another snapshot instead. But a durable machine that is ahead of the commit
  * index provides no snapshot before the next commit, and that commit waits for the follower. An
- * incomplete restore has the same effect.
+ * incomplete restore has the same effect, and so has a failed {@link SnapshotReadBack}.
  */
 final class SnapshotSupplyCheck {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotSupplyCheck.class);

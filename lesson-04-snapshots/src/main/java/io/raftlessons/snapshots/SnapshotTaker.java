@@ -1,7 +1,6 @@
 package io.raftlessons.snapshots;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.raftlessons.core.FailStopLoop;
 import io.raftlessons.replication.MachineGuard;
 import io.raftlessons.replication.MachineView;
 import io.raftlessons.replication.RaftException;
@@ -27,8 +26,8 @@ import java.util.random.RandomGenerator;
 
 /**
  * Takes snapshots of this server's state machine. The machine provides a view of its state between
- * two batches of entries. The view is written on the snapshot loop, while the machine continues to
- * apply entries.
+ * two batches of entries. The view is written on the snapshot loop. Meanwhile the machine continues
+ * if the view is frozen, and stands still otherwise.
  */
 final class SnapshotTaker {
   /**
@@ -49,7 +48,7 @@ final class SnapshotTaker {
   }
 
   private final EventLoop raft;
-  private final EventLoop loop;
+  private final SnapshotLoop loop;
   private final Executor callbacks;
   private final RandomGenerator random;
   private RandomGenerator pauses;
@@ -90,21 +89,21 @@ final class SnapshotTaker {
   /** Creates the object, which does not take snapshots by itself before {@link #begin}. */
   SnapshotTaker(
       Host host,
+      SnapshotLoop loop,
       SnapshotStore store,
+      SnapshotReadBack readBack,
       SnapshotConfig config,
       Replica replica,
       Snapshots snapshots,
       PublishedSnapshots published,
       RaftLog log) {
     raft = host.loop("raft");
-    // Failures of the machine and the store are handled. Any other error may lose a task between
-    // two loops, and then the waiting callers would never get an answer.
-    loop = new FailStopLoop(host.loop("snapshot"), replica::fail);
+    this.loop = loop;
     callbacks = host.callbacks();
     random = host.random();
     pauses = random;
     this.store = store;
-    readBack = new SnapshotReadBack(store, replica::isShutDown);
+    this.readBack = readBack;
     this.config = config;
     this.replica = replica;
     this.snapshots = snapshots;
@@ -293,17 +292,32 @@ final class SnapshotTaker {
 
   private void view() {
     try {
-      replica.view(this::writeSoon, cause -> loop.execute(() -> failSnapshot(cause)));
+      requestView(cause -> loop.execute(() -> failSnapshot(cause)));
     } catch (Throwable notRequested) {
       failSnapshot(notRequested);
     }
+  }
+
+  private void requestView(Consumer<Throwable> failed) {
+    try {
+      // This read comes first, because a machine that stands still would wait for it.
+      readBack.requireNewestIntact();
+    } catch (Throwable unreadable) {
+      failed.accept(unreadable);
+      return;
+    }
+    replica.view(this::writeSoon, failed);
   }
 
   /** Passes a view from the apply loop to the snapshot loop. */
   private void writeSoon(MachineView view) {
     ViewRelease release = new ViewRelease(view.state(), loop);
     try {
-      loop.execute(() -> write(view, release));
+      if (view.isFrozen()) {
+        loop.execute(() -> write(view, release));
+      } else {
+        loop.executeFirst(() -> write(view, release));
+      }
     } catch (Throwable notPosted) {
       release.close();
       throw notPosted;
@@ -324,12 +338,23 @@ final class SnapshotTaker {
   }
 
   private SnapshotMeta publish(MachineView view, ViewRelease release) throws IOException {
-    try (release) {
-      readBack.requireNewestIntact();
-      try (SnapshotSink sink = store.create(begun(view))) {
+    try (release;
+        SnapshotSink sink = createSink(view)) {
+      try {
         MachineGuard.write(view.state(), sink, replica::isShutDown);
-        return sink.publish();
+      } finally {
+        replica.viewWritten(view); // The machine does not wait for the sync.
       }
+      return sink.publish();
+    }
+  }
+
+  private SnapshotSink createSink(MachineView view) throws IOException {
+    try {
+      return store.create(begun(view));
+    } catch (Throwable e) {
+      replica.viewWritten(view);
+      throw e;
     }
   }
 

@@ -45,7 +45,8 @@ public interface Snapshots extends Part, PeerListener {
   void chunkMissing(Step step, String to, SnapshotMeta meta);
 
   /**
-   * Notes that the unreadable snapshot for a follower cannot be replaced before the next commit.
+   * Notes that the unreadable snapshot for a follower cannot be replaced before the next commit, or
+   * before the store can read its newest snapshot back.
    */
   default void replacementAwaitsCommit(Step step, String follower) {}
 

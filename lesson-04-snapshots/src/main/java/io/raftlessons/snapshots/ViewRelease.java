@@ -31,7 +31,14 @@ final class ViewRelease implements AutoCloseable {
   }
 
   private void release() {
-    if (view instanceof ReleasableSnapshot releasable && !released.getAndSet(true)) {
+    if (!released.getAndSet(true)) {
+      release(view);
+    }
+  }
+
+  /** Releases a view if it holds a resource, and only logs a failure. */
+  static void release(StateMachine.Snapshot view) {
+    if (view instanceof ReleasableSnapshot releasable) {
       try {
         MachineGuard.run(releasable::release);
       } catch (Throwable e) {

@@ -2,6 +2,7 @@ package io.raftlessons.testing;
 
 import io.raftlessons.replication.DurableStateMachine;
 import io.raftlessons.replication.DurableStateMachine.Checkpoint;
+import io.raftlessons.replication.FrozenSnapshot;
 import io.raftlessons.replication.MachineGuard;
 import io.raftlessons.replication.ReleasableSnapshot;
 import io.raftlessons.replication.StateMachine;
@@ -151,15 +152,27 @@ final class MachineReplica<M extends StateMachine> implements AutoCloseable {
     return withView(view -> call("writeTo()", () -> bytesOf(view)));
   }
 
-  /** Takes a view, runs the step, and then writes the view on another thread. */
-  byte[] snapshotWrittenAfter(Runnable step) {
+  /**
+   * Takes a view, runs the step, and writes the view on another thread. As on a server, only a
+   * frozen view is written after the step.
+   */
+  byte[] snapshotBeside(Runnable step) {
     return withView(
         view -> {
+          if (view instanceof FrozenSnapshot) {
+            step.run();
+            return bytesFromOtherThread(view);
+          }
+          byte[] snapshot = bytesFromOtherThread(view);
           step.run();
-          FutureTask<byte[]> write = new FutureTask<>(() -> bytesOf(view));
-          new Thread(write, "state-machine-check").start();
-          return call("writeTo()", write::get);
+          return snapshot;
         });
+  }
+
+  private byte[] bytesFromOtherThread(Snapshot view) {
+    FutureTask<byte[]> write = new FutureTask<>(() -> bytesOf(view));
+    new Thread(write, "state-machine-check").start();
+    return call("writeTo()", write::get);
   }
 
   /** Releases one view without writing it, and another one after its write has failed. */
@@ -169,7 +182,7 @@ final class MachineReplica<M extends StateMachine> implements AutoCloseable {
   }
 
   private <T> T withView(Function<Snapshot, T> use) {
-    Snapshot view = call("snapshot()", machine::snapshot);
+    Snapshot view = call("snapshot()", () -> MachineGuard.viewOf(machine));
     try {
       return use.apply(view);
     } finally {

@@ -11,7 +11,7 @@ import java.util.Optional;
 enum Variation {
   PLAIN(
       "With one command at a time",
-      "the machine breaks a rule of StateMachine. apply() must return one result for each command, even for an invalid one, and must change neither commands nor earlier results. writeTo() fails after a missing flush(). The generator must return only commands that this version knows") {
+      "the machine breaks a rule of StateMachine. apply() must return one result for each command, even for an invalid one, and must change neither commands nor earlier results. writeTo() must close its outermost stream. The generator must return only commands that this version knows") {
     @Override
     void play(Trial trial, MachineReplica<?> replica) {
       // The trial has already made the plain run.
@@ -60,7 +60,7 @@ enum Variation {
 
   RESTORE(
       "After a new machine restored the snapshot of index #",
-      "the snapshot loses part of the state. Look for a missing field, a missing flush(), a number or text that does not fit its format, or a dependence on the order of a hash table") {
+      "the snapshot loses part of the state. Look for a missing field, a buffer that writeTo() does not close, a number or text that does not fit its format, or a dependence on the order of a hash table") {
     @Override
     void play(Trial trial, MachineReplica<?> replica) {
       trial.continueFrom(replica, trial.atCut.stream());
@@ -90,11 +90,11 @@ enum Variation {
 
   LATE_WRITE(
       "After the snapshot of index # was written late, on another thread",
-      "the snapshot contains the effect of a later command: snapshot() must return a view that does not change. Copy mutable values too") {
+      "the snapshot contains the effect of a later command: a frozen view must not change, so copy the state in snapshot(), also its mutable values") {
     @Override
     void play(Trial trial, MachineReplica<?> replica) {
       replica.apply(trial.head);
-      byte[] snapshot = replica.snapshotWrittenAfter(() -> replica.apply(trial.tail));
+      byte[] snapshot = replica.snapshotBeside(() -> replica.apply(trial.tail));
       trial.expect(replica, trial.atEnd);
       try (MachineReplica<?> other = trial.subject.open()) {
         trial.continueFrom(other, new ByteArrayInputStream(snapshot));
@@ -105,13 +105,12 @@ enum Variation {
 
   WRITE_AFTER_RESTORE(
       "After the snapshot of index # was written following a restore",
-      "restore() changes data that an open view still uses. Let restore() build new objects") {
+      "restore() changes data that an open frozen view still uses. Let restore() build new objects") {
     @Override
     void play(Trial trial, MachineReplica<?> replica) {
       replica.apply(trial.head);
       byte[] snapshot =
-          replica.snapshotWrittenAfter(
-              () -> replica.restore(trial.atEnd.stream(), trial.atEnd.index));
+          replica.snapshotBeside(() -> replica.restore(trial.atEnd.stream(), trial.atEnd.index));
       try (MachineReplica<?> other = trial.subject.open()) {
         trial.continueFrom(other, new ByteArrayInputStream(snapshot));
       }

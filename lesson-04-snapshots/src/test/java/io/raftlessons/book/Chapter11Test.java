@@ -258,8 +258,11 @@ class Chapter11Test {
 
     @Override
     public Snapshot snapshot() {
-      var copy = (Properties) owners.clone();
-      return Snapshot.ofData(out -> copy.store(out, null));
+      return out -> {
+        try (out) {
+          owners.store(out, null);
+        }
+      };
     }
 
     @Override

@@ -43,7 +43,7 @@ class BackupAdviceTest {
     @Override
     public Snapshot snapshot() {
       byte[] state = ByteBuffer.allocate(Long.BYTES).putLong(count).array();
-      return out -> out.write(state);
+      return Snapshot.ofData(out -> out.write(state));
     }
 
     @Override

@@ -68,7 +68,7 @@ class CloseTest {
     @Override
     public void writeTo(OutputStream out) {
       enter("writeTo");
-      new PrintWriter(out, false, StandardCharsets.UTF_8).append('x').flush();
+      new PrintWriter(out, false, StandardCharsets.UTF_8).append('x').close();
     }
 
     @Override

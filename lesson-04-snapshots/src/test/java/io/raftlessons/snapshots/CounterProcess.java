@@ -14,7 +14,6 @@ import io.raftlessons.runtime.TcpOptions;
 import io.raftlessons.runtime.TcpTransport;
 import java.io.BufferedReader;
 import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -48,7 +47,7 @@ final class CounterProcess {
     @Override
     public Snapshot snapshot() {
       long copy = count;
-      return out -> new DataOutputStream(out).writeLong(copy);
+      return Snapshot.ofData(out -> out.writeLong(copy));
     }
 
     @Override

@@ -47,11 +47,10 @@ class ExpiryAdviceTest {
 
     @Override
     public Snapshot snapshot() {
-      Map<String, Hold> copy = new TreeMap<>(holds);
       return Snapshot.ofData(
           out -> {
-            out.writeInt(copy.size());
-            for (Map.Entry<String, Hold> reservation : copy.entrySet()) {
+            out.writeInt(holds.size());
+            for (Map.Entry<String, Hold> reservation : holds.entrySet()) {
               out.writeUTF(reservation.getKey());
               out.writeUTF(reservation.getValue().customer());
               out.writeLong(reservation.getValue().end());

@@ -26,13 +26,14 @@ final class FixedSizeMachine implements StateMachine {
 
   @Override
   public Snapshot snapshot() {
-    return out -> {
-      byte[] block = new byte[1024];
-      for (int i = 0; i < kibibytes; i++) {
-        out.write(block);
-      }
-      snapshotBytes.addAndGet(1024L * kibibytes);
-    };
+    return Snapshot.ofData(
+        out -> {
+          byte[] block = new byte[1024];
+          for (int i = 0; i < kibibytes; i++) {
+            out.write(block);
+          }
+          snapshotBytes.addAndGet(1024L * kibibytes);
+        });
   }
 
   @Override

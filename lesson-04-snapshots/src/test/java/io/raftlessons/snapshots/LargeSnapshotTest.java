@@ -70,7 +70,12 @@ class LargeSnapshotTest {
     @Override
     public Snapshot snapshot() {
       long now = seed;
-      return out -> write(now, out);
+      return Snapshot.frozen(
+          out -> {
+            try (out) {
+              write(now, out);
+            }
+          });
     }
 
     private static void write(long seed, OutputStream out) throws IOException {

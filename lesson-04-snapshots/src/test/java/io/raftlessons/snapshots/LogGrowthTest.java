@@ -26,7 +26,12 @@ class LogGrowthTest {
     MembershipNode.bootstrapCluster(
         stores.stable, stores.log, Configurations.ofVoters(List.of("s1")));
     machine = new FixedSizeMachine(stateKibibytes);
+    startServer();
+  }
+
+  private void startServer() throws IOException {
     group.start("s1", machine);
+    machine.snapshotBytes.set(0); // The start has tried the view.
     group.run(1_000);
   }
 
@@ -60,8 +65,7 @@ class LogGrowthTest {
     start(DEFAULTS, 1);
     write(25, MIB);
     group.kill("s1");
-    group.start("s1", machine);
-    group.run(1_000);
+    startServer();
     assertThat(machine.snapshotBytes).hasValue(0);
     write(25, MIB);
     assertThat(machine.snapshotBytes).hasValue(1024);

@@ -63,7 +63,7 @@ final class ManualCluster {
         throw new IllegalStateException("no view");
       }
       byte[] now = text().getBytes(StandardCharsets.UTF_8);
-      return out -> out.write(now);
+      return Snapshot.frozen(Snapshot.ofData(out -> out.write(now)));
     }
 
     @Override
@@ -92,6 +92,9 @@ final class ManualCluster {
 
   /** The servers whose apply loop does not run, so that their state machines fall behind. */
   final TreeSet<String> slowMachines = new TreeSet<>();
+
+  /** The servers whose snapshot loop does not run, so that their views are not written. */
+  final TreeSet<String> busyStores = new TreeSet<>();
 
   /** Returns whether a message is lost. */
   Predicate<Envelope> lost = message -> false;
@@ -239,6 +242,8 @@ final class ManualCluster {
               List.of("apply", "raft", "callbacks").forEach(loop -> host.loop(loop).run());
             } else if (slowMachines.contains(id)) {
               List.of("io", "raft", "callbacks").forEach(loop -> host.loop(loop).run());
+            } else if (busyStores.contains(id)) {
+              List.of("io", "apply", "raft", "callbacks").forEach(loop -> host.loop(loop).run());
             } else {
               host.settle();
             }

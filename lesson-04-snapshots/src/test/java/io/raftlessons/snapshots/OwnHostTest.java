@@ -56,7 +56,7 @@ class OwnHostTest {
     @Override
     public Snapshot snapshot() {
       byte[] now = text.getBytes(StandardCharsets.UTF_8);
-      return out -> out.write(now);
+      return Snapshot.ofData(out -> out.write(now));
     }
 
     @Override

@@ -52,7 +52,7 @@ class RaftBuilderTest {
     @Override
     public Snapshot snapshot() {
       int now = count;
-      return out -> out.write(now);
+      return Snapshot.ofData(out -> out.write(now));
     }
 
     @Override

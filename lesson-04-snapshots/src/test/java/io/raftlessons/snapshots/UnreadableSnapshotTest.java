@@ -37,7 +37,7 @@ class UnreadableSnapshotTest {
 
     @Override
     public Snapshot snapshot() {
-      return out -> out.write(1);
+      return Snapshot.ofData(out -> out.write(1));
     }
 
     @Override

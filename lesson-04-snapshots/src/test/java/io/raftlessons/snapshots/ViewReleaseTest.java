@@ -24,6 +24,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ViewReleaseTest {
   private final List<String> calls = new CopyOnWriteArrayList<>();
 
+  private List<String> callsOfTheStart = List.of();
+
   /** The name of the method of the view or the store that throws; "" for none. */
   private String failing = "";
 
@@ -72,6 +74,8 @@ class ViewReleaseTest {
     ManualCluster.Stores stores = group.stores("s1");
     stores.snapshots = new ThrowingStore(stores.snapshots, this::failIfChosen);
     group.start("s1", new Machine(views));
+    callsOfTheStart = List.copyOf(calls);
+    calls.clear();
     group.run(1_000);
     return group;
   }
@@ -96,6 +100,12 @@ class ViewReleaseTest {
   }
 
   @Test
+  void viewThatTheStartTriesIsReleased() throws IOException {
+    serverWith(View::new);
+    assertThat(callsOfTheStart).containsExactly("writeTo", "release");
+  }
+
+  @Test
   void plainViewMayCloseItsStreamAndIsNotReleased() throws IOException {
     ManualCluster group = serverWith(PlainView::new);
     assertThat(group.await(group.leader().snapshot()).getSize()).isEqualTo(1);
@@ -112,7 +122,10 @@ class ViewReleaseTest {
       Machine machine =
           new Machine(
               () -> {
-                writer.close();
+                if (host.loop("apply").inLoop()) { // The start tries a view on its own thread.
+                  writer.close();
+                  calls.clear();
+                }
                 return new View();
               });
       var setup = Raft.Setup.reference(RaftConfig.defaults("s1"), SnapshotConfig.defaults());

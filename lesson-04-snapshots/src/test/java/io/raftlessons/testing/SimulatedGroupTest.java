@@ -13,7 +13,6 @@ import io.raftlessons.runtime.CapturedLog;
 import io.raftlessons.runtime.Undeclared;
 import io.raftlessons.snapshots.Raft;
 import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -48,7 +47,7 @@ class SimulatedGroupTest {
     @Override
     public Snapshot snapshot() {
       long now = total;
-      return out -> new DataOutputStream(out).writeLong(now);
+      return Snapshot.ofData(out -> out.writeLong(now));
     }
 
     @Override

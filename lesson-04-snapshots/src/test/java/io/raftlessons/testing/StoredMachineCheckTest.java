@@ -128,7 +128,9 @@ class StoredMachineCheckTest {
       return new ReleasableSnapshot() {
         @Override
         public void writeTo(OutputStream out) throws IOException {
-          new DataOutputStream(out).writeLong(value);
+          try (var data = new DataOutputStream(out)) {
+            data.writeLong(value);
+          }
         }
 
         @Override

@@ -128,27 +128,32 @@ final class Tally implements StateMachine {
     if (design != Design.SNAPSHOT_IS_CACHED || lastView.isEmpty()) {
       lastView = copy;
     }
-    Map<String, long[]> view = design == Design.LIVE_VIEW ? counts : lastView;
+    Map<String, long[]> view =
+        design == Design.LIVE_VIEW || design == Design.LIVE_VIEW_NOT_FROZEN ? counts : lastView;
     long totalThen = design == Design.FIELD_NOT_IN_SNAPSHOT ? 0 : total;
     long timeThen = design == Design.LONG_AS_INT ? (int) lastTime : lastTime;
     long hiddenThen = hidden;
     if (design == Design.SNAPSHOT_RESETS_FIELD) {
       total = 0;
     }
-    return stream -> {
-      var out =
-          new DataOutputStream(
-              new BufferedOutputStream(
-                  design == Design.COMPRESSED_AND_CLOSED ? new GZIPOutputStream(stream) : stream));
-      out.writeLong(design == Design.DATE_IN_SNAPSHOT ? System.currentTimeMillis() : 0);
-      out.writeLong(design == Design.LIVE_FIELD ? total : totalThen);
-      out.writeLong(timeThen);
-      out.writeLong(design == Design.LIVE_HIDDEN_FIELD ? hidden : hiddenThen);
-      writeCounts(view, out);
-      if (design != Design.MISSING_FLUSH) {
-        out.close();
-      }
-    };
+    Snapshot written =
+        stream -> {
+          var out =
+              new DataOutputStream(
+                  new BufferedOutputStream(
+                      design == Design.COMPRESSED_AND_CLOSED
+                          ? new GZIPOutputStream(stream)
+                          : stream));
+          out.writeLong(design == Design.DATE_IN_SNAPSHOT ? System.currentTimeMillis() : 0);
+          out.writeLong(design == Design.LIVE_FIELD ? total : totalThen);
+          out.writeLong(timeThen);
+          out.writeLong(design == Design.LIVE_HIDDEN_FIELD ? hidden : hiddenThen);
+          writeCounts(view, out);
+          if (design != Design.MISSING_CLOSE) {
+            out.close();
+          }
+        };
+    return design == Design.LIVE_VIEW_NOT_FROZEN ? written : Snapshot.frozen(written);
   }
 
   private void writeCounts(Map<String, long[]> view, DataOutputStream out) throws IOException {

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlessons.replication.StateMachine;
 import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Collections;
@@ -38,10 +37,11 @@ class UpgradeCheckTest {
     @Override
     public Snapshot snapshot() {
       long then = sum;
-      return out -> {
-        out.write(written);
-        new DataOutputStream(out).writeLong(then);
-      };
+      return Snapshot.ofData(
+          out -> {
+            out.write(written);
+            out.writeLong(then);
+          });
     }
 
     @Override

@@ -45,7 +45,7 @@ public final class TellingMachine implements StateMachine {
   @Override
   public Snapshot snapshot() {
     byte[] state = String.join(" ", applied).getBytes(StandardCharsets.UTF_8);
-    return out -> out.write(state);
+    return Snapshot.frozen(Snapshot.ofData(out -> out.write(state)));
   }
 
   @Override

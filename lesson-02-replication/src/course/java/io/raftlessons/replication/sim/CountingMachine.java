@@ -8,7 +8,6 @@ import io.raftlessons.replication.keyvalue.wire.Request;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -102,10 +101,11 @@ public final class CountingMachine implements StateMachine {
   public Snapshot snapshot() {
     byte[] past = past();
     Snapshot rest = machine.snapshot();
-    return out -> {
-      new DataOutputStream(out).write(past);
-      rest.writeTo(out);
-    };
+    return Snapshot.frozen(
+        out -> {
+          out.write(past);
+          rest.writeTo(out);
+        });
   }
 
   @Override

@@ -514,7 +514,7 @@ public final class KeyValueMachine implements StateMachine {
   @Override
   public Snapshot snapshot() {
     SnapshotFormat.State state = state();
-    return out -> SnapshotFormat.write(List.of(state), out);
+    return Snapshot.frozen(out -> SnapshotFormat.write(List.of(state), out));
   }
 
   /** Removes the idempotency keys, so that a {@link Gate} can keep them. Returns them by age. */

@@ -296,10 +296,11 @@ public final class KeyValuePartitions implements StateMachine {
     TextMap applied = TextMap.EMPTY.with(division.stateKey(), positions(states));
     states.add(new State(0, applied, List.of(), List.of()));
     Written covered = new Written(++snapshots, next());
-    return out -> {
-      SnapshotFormat.write(states, out);
-      written = covered;
-    };
+    return Snapshot.frozen(
+        out -> {
+          SnapshotFormat.write(states, out);
+          written = covered;
+        });
   }
 
   /**

@@ -57,8 +57,8 @@ final class SnapshotFormat {
   record State(long time, TextMap values, List<Session> sessions, List<KeyedReply> idempotent) {}
 
   /**
-   * Writes the state of one machine, or the states of several machines as if they were one. Flushes
-   * the stream, but does not close it.
+   * Writes the state of one machine, or the states of several machines as if they were one. Closes
+   * the stream.
    *
    * @param states states that have no key, session or idempotency key in common
    */
@@ -95,7 +95,7 @@ final class SnapshotFormat {
           .writeDelimitedTo(out);
     }
     out.write(ByteBuffer.allocate(Integer.BYTES).putInt((int) checksum.getValue()).array());
-    out.flush();
+    out.close();
   }
 
   /** Writes the values of all states in the order of their keys. */

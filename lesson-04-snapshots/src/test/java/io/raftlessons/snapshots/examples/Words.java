@@ -40,10 +40,9 @@ final class Words implements StateMachine {
 
   @Override
   public Snapshot snapshot() {
-    List<String> copy = List.copyOf(words);
     return Snapshot.ofText(
         out -> {
-          for (String word : copy) {
+          for (String word : words) {
             out.write(word + "\n");
           }
         });

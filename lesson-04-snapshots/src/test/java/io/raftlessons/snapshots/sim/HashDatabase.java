@@ -3,7 +3,6 @@ package io.raftlessons.snapshots.sim;
 import io.raftlessons.replication.DurableStateMachine;
 import io.raftlessons.sim.SimRandom;
 import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -59,7 +58,7 @@ final class HashDatabase implements DurableStateMachine {
   @Override
   public Snapshot snapshot() {
     long hash = state().hash();
-    return out -> new DataOutputStream(out).writeLong(hash);
+    return Snapshot.ofData(out -> out.writeLong(hash));
   }
 
   @Override

@@ -41,7 +41,7 @@ class MisbehavingMachine implements StateMachine {
   @Override
   public Snapshot snapshot() {
     byte[] state = String.join("\n", commands).getBytes(UTF_8);
-    return out -> out.write(state);
+    return Snapshot.frozen(Snapshot.ofData(out -> out.write(state)));
   }
 
   @Override

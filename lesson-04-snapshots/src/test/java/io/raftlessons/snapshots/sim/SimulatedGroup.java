@@ -45,7 +45,7 @@ final class SimulatedGroup {
 
     @Override
     public Snapshot snapshot() {
-      return out -> out.write(new byte[stateBytes]);
+      return Snapshot.frozen(Snapshot.ofData(out -> out.write(new byte[stateBytes])));
     }
 
     @Override

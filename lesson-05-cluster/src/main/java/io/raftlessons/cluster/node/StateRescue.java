@@ -3,6 +3,7 @@ package io.raftlessons.cluster.node;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.raftlessons.cluster.archive.Archive;
 import io.raftlessons.cluster.partition.CatchUpStatus;
+import io.raftlessons.replication.MachineGuard;
 import io.raftlessons.replication.StateMachine;
 import io.raftlessons.runtime.EventLoop;
 import io.raftlessons.runtime.FileTrees;
@@ -112,7 +113,7 @@ record StateRescue(Node node, EventLoop apply, Archive archive) {
             System::currentTimeMillis,
             FileSnapshotStore.Options.defaults(""));
     try (SnapshotSink sink = store.create(image.meta())) {
-      image.state().writeTo(sink);
+      MachineGuard.write(image.state(), sink, () -> false); // The view must not close the sink.
       return store.open(sink.publish().getId());
     }
   }

@@ -265,18 +265,18 @@ public final class ClusterMachine implements StateMachine {
     }
     int format =
         states.stream().anyMatch(MachineState::isRetaining) ? FORMAT : FORMAT_WITHOUT_RETENTIONS;
-    return stream -> {
-      OutputStream out = new BufferedOutputStream(stream, BUFFER_BYTES);
-      out.write(WITH_SERVICES);
-      out.write(builtIn.hasKeyTable() ? format : FORMAT_WITHOUT_KEYS);
-      if (builtIn.hasKeyTable()) {
-        builtIn.writeTo(out);
-        out.write(states.isEmpty() ? 0 : 1);
-      }
-      ServiceSnapshots.write(states, out);
-      ofKeys.writeTo(out);
-      out.flush();
-    };
+    return Snapshot.frozen(
+        stream -> {
+          OutputStream out = new BufferedOutputStream(stream, BUFFER_BYTES);
+          out.write(WITH_SERVICES);
+          out.write(builtIn.hasKeyTable() ? format : FORMAT_WITHOUT_KEYS);
+          if (builtIn.hasKeyTable()) {
+            builtIn.writeTo(out);
+            out.write(states.isEmpty() ? 0 : 1);
+          }
+          ServiceSnapshots.write(states, out);
+          ofKeys.writeTo(out); // This view comes last, because it closes the stream.
+        });
   }
 
   /**

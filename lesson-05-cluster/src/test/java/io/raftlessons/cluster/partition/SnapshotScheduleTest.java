@@ -75,12 +75,14 @@ class SnapshotScheduleTest {
 
     @Override
     public Snapshot snapshot() {
-      return out -> {
-        snapshots++;
-        lacksCopies = false;
-        out.write(new byte[stateBytes]);
-        host.advance(1_000);
-      };
+      return Snapshot.frozen(
+          Snapshot.ofData(
+              out -> {
+                snapshots++;
+                lacksCopies = false;
+                out.write(new byte[stateBytes]);
+                host.advance(1_000);
+              }));
     }
 
     @Override
@@ -101,6 +103,7 @@ class SnapshotScheduleTest {
             stable,
             new InmemSnapshotStore(() -> 1, 2),
             host);
+    snapshots = 0; // The start has tried the view.
     schedule =
         new SnapshotSchedule(
             host.loop("log"), raft, new Logs(), new SnapshotInterval(100, followsBytes));

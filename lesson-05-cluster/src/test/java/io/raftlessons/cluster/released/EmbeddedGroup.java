@@ -34,7 +34,7 @@ final class EmbeddedGroup implements AutoCloseable {
     @Override
     public Snapshot snapshot() {
       byte[] bytes = text.getBytes(UTF_8);
-      return out -> out.write(bytes);
+      return Snapshot.ofData(out -> out.write(bytes));
     }
 
     @Override

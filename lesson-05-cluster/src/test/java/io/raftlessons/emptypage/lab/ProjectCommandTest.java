@@ -137,6 +137,17 @@ class ProjectCommandTest {
   }
 
   @Test
+  void viewThatLeavesItsStreamOpenFailsTheFirstCheckWithTheRemedy() throws Exception {
+    String source =
+        source("PlainShop")
+            .replace(
+                "Snapshot.ofText(out -> out.write(text()))",
+                "out -> out.write(text().getBytes(UTF_8))");
+
+    assertThat(check(source).text()).contains("Check 1 fails", "outermost");
+  }
+
+  @Test
   void clockAndThreadsOfTheJdkGetWarnings() throws Exception {
     String unused = "void unused() { plan().thenRunAsync(System::nanoTime); } private void tick()";
 

@@ -135,7 +135,7 @@ public final class LoggedShop implements Shop, StateMachine {
   @Override
   public Snapshot snapshot() {
     byte[] state = bytes();
-    return out -> out.write(state);
+    return Snapshot.frozen(Snapshot.ofData(out -> out.write(state)));
   }
 
   @Override

@@ -174,7 +174,7 @@ public final class OptimisticShop implements Shop, StateMachine {
   @Override
   public Snapshot snapshot() {
     byte[] state = register.getBytes(UTF_8);
-    return out -> out.write(state);
+    return Snapshot.ofData(out -> out.write(state));
   }
 
   @Override

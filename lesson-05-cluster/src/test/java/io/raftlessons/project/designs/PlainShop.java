@@ -156,8 +156,7 @@ public final class PlainShop implements Shop {
 
     @Override
     public Snapshot snapshot() {
-      byte[] bytes = text().getBytes(UTF_8);
-      return out -> out.write(bytes);
+      return Snapshot.ofText(out -> out.write(text()));
     }
 
     private String text() {

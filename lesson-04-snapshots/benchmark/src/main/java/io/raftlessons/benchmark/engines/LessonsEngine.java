@@ -105,7 +105,7 @@ public final class LessonsEngine implements Engine {
     @Override
     public Snapshot snapshot() {
       byte[] state = register.snapshot();
-      return out -> out.write(state);
+      return Snapshot.frozen(Snapshot.ofData(out -> out.write(state)));
     }
 
     @Override

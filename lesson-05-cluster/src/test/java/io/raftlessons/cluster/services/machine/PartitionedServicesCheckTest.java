@@ -155,10 +155,11 @@ class PartitionedServicesCheckTest {
     public Snapshot snapshot() {
       long index = lastIndex;
       Snapshot view = machine.snapshot();
-      return out -> {
-        new DataOutputStream(out).writeLong(index);
-        view.writeTo(out);
-      };
+      return Snapshot.frozen(
+          out -> {
+            new DataOutputStream(out).writeLong(index);
+            view.writeTo(out);
+          });
     }
 
     @Override
