@@ -2,6 +2,7 @@ package io.raftlessons.replication;
 
 import io.raftlessons.core.Role;
 import io.raftlessons.core.Standing;
+import io.raftlessons.runtime.Internal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -15,7 +16,10 @@ import org.jspecify.annotations.Nullable;
  * The calls about the log that the servers of lessons 2 and 3 share. Each method passes its call to
  * the {@link Replica}, which describes it. All methods are thread-safe. Futures complete on the
  * host's callbacks executor.
+ *
+ * @hidden
  */
+@Internal
 public abstract class AbstractReplicationNode {
   private final Replica replica;
 

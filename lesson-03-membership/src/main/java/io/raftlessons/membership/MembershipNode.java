@@ -15,6 +15,7 @@ import io.raftlessons.replication.ReplicationConfig;
 import io.raftlessons.replication.StateMachine;
 import io.raftlessons.replication.Stored;
 import io.raftlessons.runtime.Host;
+import io.raftlessons.runtime.Internal;
 import io.raftlessons.runtime.StableStore;
 import io.raftlessons.runtime.Transport;
 import io.raftlessons.wire.Configuration;
@@ -33,11 +34,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * A server of a group whose members can change: lessons 1 to 3. It passes the calls of this lesson
  * to {@link MembershipCalls}, which describes them.
+ *
+ * @hidden
  */
+@Internal
 public final class MembershipNode extends AbstractReplicationNode {
   /**
    * The settings and parts of a server. {@link #reference} returns the reference parts, and a
    * student replaces one of them.
+   *
+   * @hidden
    */
   public record Setup(
       RaftConfig config,

@@ -6,11 +6,15 @@ import io.raftlessons.election.Election;
 import io.raftlessons.replication.Replication;
 import io.raftlessons.replication.Stored;
 import io.raftlessons.runtime.Host;
+import io.raftlessons.runtime.Internal;
 
 /**
  * The parts of lessons 1 to 3 in one server. They share the history of the configurations and the
  * state of a leadership transfer.
+ *
+ * @hidden
  */
+@Internal
 public record ServerParts(
     ConfigurationHistory history,
     Election election,
