@@ -179,6 +179,11 @@ public abstract class NetworkTransport implements Transport {
     return port;
   }
 
+  /** Returns the longest wait between two attempts to connect to a peer. */
+  public Duration maxBackoff() {
+    return options.maxBackoff();
+  }
+
   /** Returns the address at which other servers reach this one, as "host:port". */
   public String advertisedAddress() {
     if (!options.advertisedAddress().isEmpty()) {

@@ -149,9 +149,12 @@ final class Bootstrap {
       throws IOException {
     long last = log.lastIndex();
     boolean entryBeforeIsKnown = last > log.firstIndex() || last == covered.index() + 1;
+    // Survivors that wait for each other learn each other's terms, but no group id.
+    boolean hasMetNoLeader =
+        state.getRecoveredTerm() == state.getCurrentTerm() || state.getGroup() == 0;
     return last != 0
         && last == state.getRecoveredIndex()
-        && state.getRecoveredTerm() == state.getCurrentTerm()
+        && hasMetNoLeader
         && state.getVotedFor().isEmpty()
         && LogReads.entry(log, last).getTerm() < state.getRecoveredTerm()
         && entryBeforeIsKnown;

@@ -5,6 +5,7 @@ import io.raftlessons.core.Effects;
 import io.raftlessons.core.RaftCore;
 import io.raftlessons.core.StepObserver;
 import io.raftlessons.election.Election;
+import io.raftlessons.runtime.DirectoryMark;
 import io.raftlessons.runtime.EventLoop;
 import io.raftlessons.runtime.Host;
 import io.raftlessons.runtime.Internal;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,6 +52,20 @@ public final class CampaignLog implements StepObserver {
           + " all directories: the list was edited, or this server lacks its data"
           + " (docs/embed/members.md#founders-that-wait)";
 
+  private static final String RECOVERY_ADVICE =
+      "A recovered group elects its first leader only when all its voters run, because each may have"
+          + " the only copy of a write. Recover and start the missing voters, and check the network."
+          + " If one is lost for good, stop the others, and recover each of them again without that"
+          + " voter. Writes that only the lost voter has are then lost"
+          + " (docs/embed/members.md#servers-that-wait-for-all-voters)";
+
+  private static final String COPY_ADVICE =
+      "The directory of %1$s is a copy, which may lack acknowledged writes, so it counts only when all"
+          + " voters run. Start the missing voters, and check the network. If one is lost for good,"
+          + " stop %1$s, delete the file '%2$s' in its directory, and start it again. Writes that only"
+          + " the lost voter has are then lost"
+          + " (docs/embed/members.md#servers-that-wait-for-all-voters)";
+
   private final ConfigurationHistory history;
   private final Election election;
   private final GuardedTransport transport;
@@ -66,6 +82,9 @@ public final class CampaignLog implements StepObserver {
 
   /** The ids of the members whose messages were ignored in the running campaign. */
   private final Set<String> ignoredInThisCampaign = new TreeSet<>();
+
+  /** The voters that have answered in the running campaign that they run on a copy. */
+  private final Set<String> copies = new TreeSet<>();
 
   /** How many campaigns have begun since this server last knew a leader. */
   private long campaigns;
@@ -120,6 +139,9 @@ public final class CampaignLog implements StepObserver {
     boolean isAnswer = message.hasPreVoteReply() || message.hasRequestVoteReply();
     if (isAnswer && history.votes(message.getFrom())) {
       answers.put(message.getFrom(), describe(message));
+      if (message.getFromCopy()) {
+        copies.add(message.getFrom());
+      }
     }
   }
 
@@ -144,6 +166,7 @@ public final class CampaignLog implements StepObserver {
     }
     campaigns++;
     answers.clear();
+    copies.clear();
     // A server of another group never answers, and its own campaigns can be further apart.
     ignored.values().removeIf(why -> !why.isOfOtherGroup());
     ignored.keySet().retainAll(ignoredInThisCampaign);
@@ -151,6 +174,9 @@ public final class CampaignLog implements StepObserver {
   }
 
   private void warnUnlessRepeated(RaftCore core, long now) {
+    if (doubts(Doubt::isCopy)) {
+      copies.add(core.self());
+    }
     String reasons = reasons(core.self());
     if (reasons.equals(warnedOf) && now - warnedAt < SAME_REASONS_NANOS) {
       return;
@@ -164,14 +190,14 @@ public final class CampaignLog implements StepObserver {
         core.self(),
         Duration.ofNanos(now - firstCampaignAt).toMillis() / 1000,
         core.currentTerm(),
-        isFounding() ? voters : voters / 2 + 1,
+        doubts(Doubt::exists) || !copies.isEmpty() ? voters : voters / 2 + 1,
         voters,
         reasons,
         advice(core.self()));
   }
 
-  private boolean isFounding() {
-    return election instanceof FoundingElection founding && founding.needsAllVoters();
+  private boolean doubts(Predicate<Doubt> reason) {
+    return election instanceof CautiousElection cautious && reason.test(cautious.doubt());
   }
 
   private String advice(String self) {
@@ -179,8 +205,14 @@ public final class CampaignLog implements StepObserver {
       return "The servers come from different bootstraps, backups or recoveries. "
           + RefusalAdvice.TWO_SIDES;
     }
-    if (isFounding()) {
+    if (doubts(Doubt::followsBootstrap)) {
       return FOUNDING_ADVICE;
+    }
+    if (doubts(Doubt::followsRecovery)) {
+      return RECOVERY_ADVICE;
+    }
+    if (!copies.isEmpty()) {
+      return COPY_ADVICE.formatted(String.join(" and ", copies), DirectoryMark.FILE);
     }
     return "Start the missing voters with their data, and check the network. If the other servers"
         + " have a leader, check that "

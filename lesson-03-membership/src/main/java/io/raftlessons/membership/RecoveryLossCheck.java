@@ -30,7 +30,7 @@ final class RecoveryLossCheck {
   private static final String ADVICE =
       "Keep all directories and their copies, and compare them"
           + " (docs/embed/members.md#compare-two-sides). A recovery keeps the most complete log"
-          + " only if you recover all survivors, and start them together";
+          + " only if you list and recover all survivors";
 
   /** The index of the configuration that a recovery of this server has appended; 0 if none. */
   private final long recoveredIndex;

@@ -272,8 +272,11 @@ class BootstrapTest {
     Bootstrap.recover(stable, log, GROUP);
     assertThat(log.lastIndex()).isEqualTo(3);
     assertThat(last()).isEqualTo(entry);
-    stable.save(
-        stable.load().toBuilder().setCurrentTerm(stable.load().getCurrentTerm() + 1).build());
+    long later = stable.load().getCurrentTerm() + 1;
+    stable.save(stable.load().toBuilder().setCurrentTerm(later).build());
+    Bootstrap.recover(stable, log, GROUP);
+    assertThat(log.lastIndex()).as("last index: the server has only learned a term").isEqualTo(3);
+    stable.save(stable.load().toBuilder().setCurrentTerm(later + 1).setGroup(7).build());
     Bootstrap.recover(stable, log, GROUP);
     assertThat(log.lastIndex())
         .as(

@@ -54,7 +54,7 @@ final class MachineClaim implements Closeable {
       throw new IllegalArgumentException(
           "another server has used this "
               + machine.getClass().getName()
-              + ", so commands would count twice. Create a new state machine for each call of open");
+              + ", so commands would count twice. Create a new state machine for each start of a server");
     }
   }
 

@@ -1,14 +1,17 @@
 package io.raftlessons.snapshots;
 
 import io.raftlessons.membership.Configurations;
-import io.raftlessons.membership.FoundingElection;
+import io.raftlessons.membership.DoubtRule;
 import io.raftlessons.membership.RepeatedRecovery;
 import io.raftlessons.replication.DurableStateMachine;
 import io.raftlessons.replication.StateMachine;
 import io.raftlessons.runtime.Address;
+import io.raftlessons.runtime.CopyMark;
+import io.raftlessons.runtime.DirectoryMark;
 import io.raftlessons.runtime.Host;
 import io.raftlessons.runtime.InmemTransport;
 import io.raftlessons.runtime.NetworkTransport;
+import io.raftlessons.runtime.RealDisk;
 import io.raftlessons.runtime.RealHost;
 import io.raftlessons.runtime.TcpOptions;
 import io.raftlessons.runtime.TcpTransport;
@@ -22,6 +25,7 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -57,6 +61,11 @@ public final class RaftBuilder {
   /** Opens the stores of the server, and adds them to the resources that end with the server. */
   private interface Storage {
     Stores open(OwnedResources owned) throws IOException;
+
+    /** Reads the mark of the open stores. */
+    default CopyMark mark() throws IOException {
+      return CopyMark.NONE;
+    }
   }
 
   /** Gives the open stores their first state, if they need one, before the server starts. */
@@ -79,28 +88,15 @@ public final class RaftBuilder {
   /** The start id that {@link #repeatRecovery} has named; null without that call. */
   private @Nullable Long repeatAfterStart;
 
+  private boolean recognizesCopies = true;
+
   /** Returns the host that the server uses in place of the real one. Only tests replace it. */
   private UnaryOperator<Host> hostWrapper = UnaryOperator.identity();
 
   RaftBuilder(Raft.Setup setup) {
-    this.setup = withFoundingRule(setup);
+    this.setup = setup;
     id = setup.config().localId();
     transports = () -> new InmemTransport(id);
-  }
-
-  /** Returns the setup of a server that founds a group only if all founders are empty. */
-  static Raft.Setup withFoundingRule(Raft.Setup setup) {
-    return new Raft.Setup(
-        setup.config(),
-        setup.bounds(),
-        setup.snapshotConfig(),
-        FoundingElection.around(setup.election()),
-        setup.replication(),
-        setup.reads(),
-        setup.readOptions(),
-        setup.membership(),
-        setup.snapshots(),
-        setup.observer());
   }
 
   /**
@@ -155,6 +151,9 @@ public final class RaftBuilder {
    * <p>Once the group has another member, {@link #open} refuses this call, because this server
    * would found a second group after the loss of its disk. The same holds for a configuration in
    * which only this server votes.
+   *
+   * <p>A new server that listens first waits for its transport's longest backoff and one election
+   * timeout. If a leader dials it meanwhile, it founds no group.
    */
   public RaftBuilder bootstrap() {
     first = this::alone;
@@ -178,6 +177,20 @@ public final class RaftBuilder {
    */
   public RaftBuilder bootstrap(Configuration configuration) {
     first = address -> configuration;
+    return this;
+  }
+
+  /**
+   * Sets whether the server recognizes a copy of its directory; true by default. A copy may lack
+   * acknowledged writes. So until it leads or has caught up with a leader, it takes part in an
+   * election only if all voters do.
+   *
+   * <p>The file {@code mark} in the directory contains its own inode and time of birth. Pass false
+   * only for a file system on which these values change at a remount, because each start would
+   * count as one on a copy. The stores of a {@link StoreProvider} have no mark.
+   */
+  public RaftBuilder recognizeCopies(boolean recognizes) {
+    recognizesCopies = recognizes;
     return this;
   }
 
@@ -213,7 +226,18 @@ public final class RaftBuilder {
   }
 
   private Storage in(Path directory) {
-    return owned -> ServerDirectory.open(directory, setup.config(), owned);
+    return new Storage() {
+      @Override
+      public Stores open(OwnedResources owned) throws IOException {
+        return ServerDirectory.open(directory, setup.config(), owned);
+      }
+
+      @Override
+      public CopyMark mark() throws IOException {
+        return new DirectoryMark(
+            new RealDisk(directory), recognizesCopies, "RaftBuilder.recognizeCopies(false)");
+      }
+    };
   }
 
   private Storage in(StoreProvider stores) {
@@ -338,8 +362,8 @@ public final class RaftBuilder {
   /**
    * Gives a stopped server a new configuration, because its group has lost its majority for good.
    * Stop all servers that still have their data, and call this method for each with the same
-   * configuration of exactly these servers. Then start them with {@link #open}. The server with the
-   * most complete log becomes the leader. Add new servers afterwards.
+   * configuration of exactly these servers. Then start them with {@link #open}. When all voters
+   * run, the server with the most complete log becomes the leader. Add new servers afterwards.
    *
    * <p><b>Writes that only the lost servers had are lost, and writes that were never acknowledged
    * may take effect.</b> So let an operator decide on a recovery. If this method fails or the
@@ -463,7 +487,8 @@ public final class RaftBuilder {
     preparation.of(stores, address);
     RealHost host = new RealHost(id, transport);
     owned.add(host::close);
-    RaftWiring wiring = new RaftWiring(setup, stores, hostWrapper.apply(host));
+    Optional<DoubtRule> rule = RaftWiring.doubtRule(storage.mark(), transport);
+    RaftWiring wiring = new RaftWiring(setup, stores, hostWrapper.apply(host), rule);
     Raft raft = wiring.start(machine);
     claim.keepIf(wiring::hasUsedMachine);
     return raft;

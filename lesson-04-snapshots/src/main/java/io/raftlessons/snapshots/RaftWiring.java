@@ -3,8 +3,11 @@ package io.raftlessons.snapshots;
 import com.google.protobuf.ByteString;
 import io.raftlessons.core.FailStopLoop;
 import io.raftlessons.core.StepObserver;
+import io.raftlessons.election.Election;
 import io.raftlessons.membership.CampaignLog;
+import io.raftlessons.membership.CautiousElection;
 import io.raftlessons.membership.ConfigurationHistory;
+import io.raftlessons.membership.DoubtRule;
 import io.raftlessons.membership.MembershipNode;
 import io.raftlessons.membership.ServerParts;
 import io.raftlessons.membership.Transfer;
@@ -13,21 +16,32 @@ import io.raftlessons.replication.MachineCursor;
 import io.raftlessons.replication.Replica;
 import io.raftlessons.replication.StateMachine;
 import io.raftlessons.replication.Stored;
+import io.raftlessons.runtime.CopyMark;
 import io.raftlessons.runtime.Host;
+import io.raftlessons.runtime.Internal;
+import io.raftlessons.runtime.NetworkTransport;
 import io.raftlessons.runtime.StableStore;
+import io.raftlessons.runtime.Transport;
 import io.raftlessons.wire.HardState;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Assembles and starts a {@link Raft} server; {@link #start} lists the steps.
  *
  * <p>The order matters also within a step. A simulated run depends on the order in which the host's
  * loops and random numbers are first used.
+ *
+ * @hidden
  */
-final class RaftWiring {
+@Internal
+public final class RaftWiring {
   /**
    * The state with which the server starts.
    *
@@ -55,6 +69,8 @@ final class RaftWiring {
       WaitingBarriers barriers,
       HungMachineTransfer hungMachine) {}
 
+  private static final Logger LOG = LoggerFactory.getLogger(RaftWiring.class);
+
   /** The setup as the caller has passed it. */
   private final Raft.Setup given;
 
@@ -67,11 +83,15 @@ final class RaftWiring {
   private final SnapshotStore snapshots;
   private final Host host;
 
+  /** The rule for a doubtful log; empty for a server that trusts its stores, as the paper does. */
+  private final Optional<DoubtRule> doubtRule;
+
   /** The cursor of the state machine; null until {@link #start} has read the stores. */
   private @Nullable MachineCursor startedCursor;
 
-  RaftWiring(Raft.Setup given, Stores stores, Host host) {
+  RaftWiring(Raft.Setup given, Stores stores, Host host, Optional<DoubtRule> doubtRule) {
     this.given = given;
+    this.doubtRule = doubtRule;
     logStore = stores.log();
     stable = stores.stable();
     snapshots = stores.snapshots();
@@ -80,10 +100,33 @@ final class RaftWiring {
     snapshotConfig = given.snapshotConfig().fitTo(host.transport());
   }
 
+  /** Starts a server like {@link Raft#create} with a host does, and adds the rule for a doubt. */
+  public static Raft create(
+      Raft.Setup given,
+      StateMachine machine,
+      LogStore log,
+      StableStore stable,
+      SnapshotStore snapshots,
+      Host host,
+      Optional<DoubtRule> rule)
+      throws IOException {
+    SnapshotTrial.requireClosedStream(machine);
+    Stores stores = Stores.checked(log, stable, snapshots);
+    return new RaftWiring(given, stores, host, rule).start(machine);
+  }
+
+  /** Returns the rule for a server that other servers may dial through this transport. */
+  static Optional<DoubtRule> doubtRule(CopyMark mark, Transport transport) {
+    Duration backoff =
+        transport instanceof NetworkTransport network ? network.maxBackoff() : Duration.ZERO;
+    return Optional.of(new DoubtRule(mark, backoff));
+  }
+
   /** Returns a running server with the state of the stores. */
   Raft start(StateMachine machine) throws IOException {
     Loaded loaded = loadStores(machine);
     startedCursor = loaded.cursor();
+    renewMarkOfOriginal();
     Protocol protocol =
         createParts(loaded.restart(), loaded.life(), loaded.history(), loaded.stored());
     PublishedSnapshots published =
@@ -120,12 +163,27 @@ final class RaftWiring {
     return new Loaded(cursor, restart, life, history, stored);
   }
 
+  private void renewMarkOfOriginal() throws IOException {
+    CopyMark mark = doubtRule.map(DoubtRule::mark).orElse(CopyMark.NONE);
+    if (mark.isCopy()) {
+      LOG.warn(
+          "the directory of {} is a copy. Until this server leads or has caught up with a leader, it"
+              + " takes part in an election only if all voters do. If nobody has copied the"
+              + " directory, its file system does not keep inodes and times of birth: use {}",
+          setup.config().localId(),
+          mark.setting());
+    } else {
+      mark.renew();
+    }
+  }
+
   /** Creates the parts of lessons 1 to 3, and those for snapshots, restores and submit. */
   private Protocol createParts(
       Restart restart, HardState life, ConfigurationHistory history, Stored stored) {
     Transfer transfer = new Transfer();
     RestoreGate gate = new RestoreGate(transfer);
-    ServerParts parts = ServerParts.create(setup, stored, history, transfer, gate, host);
+    ServerParts parts =
+        ServerParts.create(withDoubtRule(stored), stored, history, transfer, gate, host);
 
     Snapshots snapshotPart =
         given
@@ -164,6 +222,22 @@ final class RaftWiring {
         submits,
         new WaitingBarriers(submits),
         new HungMachineTransfer(setup.config(), parts, transfer));
+  }
+
+  private MembershipNode.Setup withDoubtRule(Stored stored) {
+    Election.Factory election =
+        doubtRule
+            .map(rule -> CautiousElection.around(setup.election(), rule, stored, host))
+            .orElse(setup.election());
+    return new MembershipNode.Setup(
+        setup.config(),
+        setup.bounds(),
+        election,
+        setup.replication(),
+        setup.reads(),
+        setup.readOptions(),
+        setup.membership(),
+        setup.observer());
   }
 
   /** Creates the observers that log each turn's changes, and publish the state of the snapshots. */

@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.raftlessons.core.RaftConfig;
 import io.raftlessons.core.StepObserver;
 import io.raftlessons.membership.Configurations;
+import io.raftlessons.membership.DoubtRule;
+import io.raftlessons.runtime.CopyMark;
 import io.raftlessons.sim.Nemesis;
 import io.raftlessons.sim.Scenario;
 import io.raftlessons.sim.SimHost;
@@ -17,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
@@ -186,10 +189,12 @@ final class FoundingRun implements Scenario.Run {
     }
     RaftConfig config = RaftConfig.builder(id).preVote(preVote).build();
     var noTrailingEntries = new SnapshotConfig(1_000, Duration.ofHours(1), 0, 1_024, 1L << 40);
-    Raft.Setup plain = SnapshotParts.setup(config, noTrailingEntries, observer);
-    Raft.Setup setup = usesBuilder ? RaftBuilder.withFoundingRule(plain) : plain;
+    Raft.Setup setup = SnapshotParts.setup(config, noTrailingEntries, observer);
+    Optional<DoubtRule> rule =
+        usesBuilder ? Optional.of(new DoubtRule(CopyMark.NONE, Duration.ZERO)) : Optional.empty();
+    Stores checked = Stores.checked(own.log, own.stable, own.snapshots);
     machines.put(id, new ManualCluster.Lines());
-    rafts.put(id, Raft.create(setup, machines.get(id), own.log, own.stable, own.snapshots, host));
+    rafts.put(id, new RaftWiring(setup, checked, host, rule).start(machines.get(id)));
   }
 
   private void runAtMost(long millis) {

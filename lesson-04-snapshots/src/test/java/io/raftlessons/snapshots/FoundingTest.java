@@ -5,11 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import io.raftlessons.membership.CampaignLog;
+import io.raftlessons.membership.DoubtRule;
 import io.raftlessons.runtime.CapturedLog;
+import io.raftlessons.runtime.CopyMark;
 import io.raftlessons.snapshots.StartUpRun.Backup;
 import io.raftlessons.snapshots.StartUpRun.Way;
 import io.raftlessons.wire.Envelope;
 import io.raftlessons.wire.TimeoutNow;
+import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,7 +27,7 @@ class FoundingTest {
   private final StartUpRun run = new StartUpRun(1, Backup.USUAL);
 
   FoundingTest() {
-    run.setups = RaftBuilder::withFoundingRule;
+    run.rules = id -> Optional.of(new DoubtRule(CopyMark.NONE, Duration.ZERO));
   }
 
   @ParameterizedTest
@@ -58,8 +62,8 @@ class FoundingTest {
   }
 
   @Test
-  void majorityFoundsGroupWithoutTheBuilder() {
-    run.setups = setup -> setup;
+  void majorityFoundsGroupWithoutTheRule() {
+    run.rules = id -> Optional.empty();
     run.start(Way.BOOTSTRAP_LISTED, "a", "b");
     run.write(4);
 

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.raftlessons.core.RaftConfig;
 import io.raftlessons.core.StepObserver;
 import io.raftlessons.membership.Configurations;
+import io.raftlessons.membership.DoubtRule;
 import io.raftlessons.sim.SimHost;
 import io.raftlessons.sim.SimWorld;
 import io.raftlessons.wire.Configuration;
@@ -14,8 +15,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 
 /** Three simulated servers, whose stores are prepared as a {@link RaftBuilder} prepares them. */
 final class StartUpRun {
@@ -55,8 +57,8 @@ final class StartUpRun {
 
   final SimWorld world;
 
-  /** Changes the setup of each server that starts afterwards. */
-  UnaryOperator<Raft.Setup> setups = UnaryOperator.identity();
+  /** Returns the rule of a server for a doubtful log, by the server's id; empty for none. */
+  Function<String, Optional<DoubtRule>> rules = id -> Optional.empty();
 
   boolean preVote = true;
 
@@ -94,9 +96,10 @@ final class StartUpRun {
             .preVote(preVote)
             .build();
     var noTrailingEntries = new SnapshotConfig(1_000, Duration.ofHours(1), 0, 1_024, 1L << 40);
-    Raft.Setup setup = setups.apply(SnapshotParts.setup(config, noTrailingEntries, observer));
+    Raft.Setup setup = SnapshotParts.setup(config, noTrailingEntries, observer);
     machines.put(id, new ManualCluster.Lines());
-    rafts.put(id, Raft.create(setup, machines.get(id), own.log, own.stable, own.snapshots, host));
+    Stores checked = Stores.checked(own.log, own.stable, own.snapshots);
+    rafts.put(id, new RaftWiring(setup, checked, host, rules.apply(id)).start(machines.get(id)));
   }
 
   private void prepare(String id, Stores own) throws IOException {
