@@ -236,7 +236,7 @@ record CallQuery(boolean counts, Condition condition, long limit) {
     private ServiceCallException refused() {
       return new ServiceCallException(
           501,
-          "this server does not understand SQL like this (at %s); 'cluster invocations' and GET /invocations show the calls"
+          "this server does not understand SQL like this (at %s); 'cluster invocations' and GET /invocations show the calls. Version 1.7 of the restate tool can change calls, and later versions cannot"
               .formatted(peek(0).isEmpty() ? "its end" : "\"" + peek(0) + "\""));
     }
   }

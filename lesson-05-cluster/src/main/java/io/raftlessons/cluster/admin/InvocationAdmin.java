@@ -174,6 +174,9 @@ final class InvocationAdmin {
     if (!ACTIONS.containsKey(action)) {
       throw new ServiceCallException(404, "there is no action " + action + " for invocations");
     }
+    if (action.equals(RESTART)) {
+      RestateTool.refuseRestart(ctx);
+    }
     return action;
   }
 

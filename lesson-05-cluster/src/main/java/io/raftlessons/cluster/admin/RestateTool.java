@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.groupingBy;
 
 import io.javalin.config.JavalinConfig;
 import io.javalin.http.Context;
+import io.raftlessons.cluster.services.ServiceCallException;
 import io.raftlessons.cluster.services.calls.ServiceCalls;
 import io.raftlessons.cluster.services.machine.Invocation;
 import io.raftlessons.cluster.services.machine.ServiceMachine;
@@ -47,6 +48,19 @@ final class RestateTool {
   void configure(JavalinConfig config) {
     config.routes.get("/version", ctx -> AdminServer.json(ctx, VERSION));
     config.routes.post("/query", this::query);
+  }
+
+  /**
+   * Refuses a restart that the tool requests. The tool cannot parse the id of the new call and
+   * reports a failure, so its user would restart the call a second time.
+   */
+  static void refuseRestart(Context ctx) {
+    String client = ctx.userAgent();
+    if (client != null && client.startsWith("restate-cli/")) {
+      throw new ServiceCallException(
+          501,
+          "the restate tool cannot read the id of a restarted call, so nothing was restarted. Use 'cluster invocations ID --restart-as-new'");
+    }
   }
 
   private void query(Context ctx) {

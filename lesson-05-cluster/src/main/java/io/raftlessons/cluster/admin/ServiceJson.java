@@ -8,6 +8,7 @@ import io.raftlessons.cluster.services.machine.Wait;
 import io.raftlessons.cluster.services.machine.wire.InvocationState;
 import io.raftlessons.cluster.services.protocol.Frame;
 import io.raftlessons.cluster.services.protocol.MessageType;
+import io.raftlessons.cluster.services.protocol.ProtocolVersion;
 import io.raftlessons.cluster.services.protocol.wire.CallCommand;
 import io.raftlessons.cluster.services.protocol.wire.Completion;
 import io.raftlessons.cluster.services.protocol.wire.OneWayCallCommand;
@@ -55,6 +56,9 @@ final class ServiceJson {
             .put("created_at", Instant.ofEpochMilli(deployment.getRegistered()).toString())
             .put("min_protocol_version", deployment.getMinProtocolVersion())
             .put("max_protocol_version", deployment.getMaxProtocolVersion())
+            .put(
+                "protocol_version",
+                ProtocolVersion.ofStored(deployment.getProtocolVersion()).number())
             .put("sdk_version", deployment.getSdkVersion());
     deployment.getHeadersMap().forEach(json.putObject("additional_headers")::put);
     deployment.getMetadataMap().forEach(json.putObject("metadata")::put);

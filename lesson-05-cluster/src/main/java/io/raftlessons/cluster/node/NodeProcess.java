@@ -335,7 +335,8 @@ final class NodeProcess implements AutoCloseable {
             this::ingressNotReady);
     node.monitor().start();
     NodeMetrics metrics = open.add(new NodeMetrics(view));
-    ServiceAdmin admin = new ServiceAdmin(node.services(), new Discovery(serviceClient));
+    Discovery discovery = new Discovery(serviceClient, node.version()::level);
+    ServiceAdmin admin = new ServiceAdmin(node.services(), discovery);
     ClusterPage page =
         new ClusterPage(
             view,

@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.services;
 
 import com.google.protobuf.ByteString;
+import io.raftlessons.cluster.services.protocol.ProtocolVersion;
 import io.raftlessons.cluster.services.wire.Deployment;
 import io.raftlessons.cluster.services.wire.Handler;
 import java.util.function.Supplier;
@@ -28,6 +29,10 @@ public record AttemptStart(
    */
   public ByteString frames() {
     return replay.get();
+  }
+
+  public ProtocolVersion protocol() {
+    return ProtocolVersion.ofStored(deployment.getProtocolVersion());
   }
 
   /** Returns the same without the frames, which may need much memory while the attempt runs. */

@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.admin;
 
 import io.raftlessons.cluster.http.HttpSecurity;
+import io.raftlessons.cluster.log.RuleLevel;
 import io.raftlessons.cluster.services.invoker.Discovery;
 import io.raftlessons.cluster.services.invoker.JettyServiceClient;
 import io.raftlessons.cluster.services.machine.LocalPartitions;
@@ -15,7 +16,8 @@ final class ServiceAdminFixture implements AutoCloseable {
 
   ServiceAdminFixture(LocalPartitions partitions) {
     ServiceAdmin services =
-        new ServiceAdmin(partitions.calls(new DirectLoop()), new Discovery(client));
+        new ServiceAdmin(
+            partitions.calls(new DirectLoop()), new Discovery(client, () -> RuleLevel.LATEST));
     admin = AdminServer.start("127.0.0.1", 0, HttpSecurity.NONE, new FakeNode(), metrics, services);
   }
 

@@ -112,6 +112,21 @@ class ServiceAdminTest {
     assertThat(answer.body()).contains("service Typo is not registered");
   }
 
+  @ParameterizedTest
+  @CsvSource({"/v3/invocations/ID/restart-as-new", "/invocations/restart-as-new?target=Visits"})
+  void restartByTheRestateToolIsRefusedWithoutAnEffect(String path) throws Exception {
+    String id = callVisits();
+    partitions.says(id, ServiceMessages.output(""), ServiceMessages.END);
+    int before = partitions.commands();
+    String restart = path.replace("ID", id);
+    HttpResponse<String> answer = send("PATCH", restart, "", "user-agent", "restate-cli/1.7.12");
+    assertThat(answer.statusCode()).isEqualTo(501);
+    assertThat(answer.body()).contains("nothing was restarted", "--restart-as-new");
+    assertThat(partitions.commands()).isEqualTo(before);
+
+    assertThat(send("PATCH", restart, "").statusCode()).isEqualTo(200);
+  }
+
   @Test
   void evictedCallGetsStatus410() throws Exception {
     RuleLevel.LATEST.writeTo(partitions.room).setRetention(60_000).setShrinkOutputs(true);

@@ -297,6 +297,30 @@ class RegisteredRoutesTest {
   }
 
   @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "/restate/scope/acme/call/Greeter/greet | 1 | ''",
+        "/restate/lookup   | {\"scope\":\"acme\",\"name\":\"Signup\",\"key\":\"anna\"} | ''",
+        "/Greeter/greet/send?limit-key=acme     | 1 | ''",
+        "/Greeter/greet/send                    | 1 | acme",
+        "/Counter/visits/add                    | 1 | acme"
+      })
+  void requestWithAScopeOrALimitKeyIsRefused(String path, String body, String limitKey) {
+    int before = ingress.services().partitions.commands();
+    HttpResponse<String> answer =
+        ingress.send(path, "POST", BodyPublishers.ofString(body), "x-restate-limit-key", limitKey);
+    assertError(answer, 400, "ingress");
+    assertThat(answer.body()).contains("neither scopes nor limit keys");
+    assertThat(ingress.services().partitions.commands()).isEqualTo(before);
+  }
+
+  @Test
+  void builtInServiceIgnoresAQueryThatCannotBeDecoded() {
+    assertThat(ingress.post("/Counter/visits/add?note=%ff%c3", "1").statusCode()).isEqualTo(200);
+  }
+
+  @ParameterizedTest
   @CsvSource({"http://shop.example, true", "http://other.example, false"})
   void onlyAllowedWebPagesCanCallServices(String origin, boolean isAllowed) {
     BodyPublisher none = BodyPublishers.noBody();

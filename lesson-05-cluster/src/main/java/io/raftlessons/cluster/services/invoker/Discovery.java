@@ -2,19 +2,24 @@ package io.raftlessons.cluster.services.invoker;
 
 import com.google.common.base.Throwables;
 import com.google.common.hash.Hashing;
+import io.raftlessons.cluster.log.RuleLevel;
 import io.raftlessons.cluster.services.ServiceCallException;
+import io.raftlessons.cluster.services.protocol.ProtocolVersion;
 import io.raftlessons.cluster.services.wire.Deployment;
+import io.raftlessons.cluster.text.TerminalText;
 import io.raftlessons.runtime.Reasons;
 import java.io.IOException;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /** Asks a service which handlers it has. Blocking. Thread-safe. */
 public final class Discovery {
   private static final String ACCEPT =
-      "application/vnd.restate.endpointmanifest.v4+json,"
+      "application/vnd.restate.endpointmanifest.v5+json,"
+          + " application/vnd.restate.endpointmanifest.v4+json,"
           + " application/vnd.restate.endpointmanifest.v3+json";
 
   /** How long a service may take to answer a discovery request. */
@@ -23,10 +28,18 @@ public final class Discovery {
   private static final long PROBE_MILLIS = 2_000;
   private static final int ID_BYTES = 8;
 
-  private final JettyServiceClient client;
+  /** The most characters that an error quotes from the body of a failed discovery. */
+  private static final int MAX_QUOTED = 500;
 
-  public Discovery(JettyServiceClient client) {
+  private final JettyServiceClient client;
+  private final Supplier<RuleLevel> level;
+
+  /**
+   * @param level returns the rule level that all members know; called by any thread
+   */
+  public Discovery(JettyServiceClient client, Supplier<RuleLevel> level) {
     this.client = client;
+    this.level = level;
   }
 
   /**
@@ -44,9 +57,11 @@ public final class Discovery {
       throw explained(e, uri, address);
     }
     if (answer.status() != 200) {
-      throw new ServiceCallException(502, describe(uri, answer.status()));
+      throw new ServiceCallException(502, describe(uri, answer));
     }
-    Deployment.Builder found = Manifest.read(answer.body());
+    ProtocolVersion newest =
+        level.get().isAtLeast(RuleLevel.V0_21) ? ProtocolVersion.V7 : ProtocolVersion.V6;
+    Deployment.Builder found = Manifest.read(answer.body(), newest);
     return found
         .setId(idOf(uri))
         .setUri(uri)
@@ -58,13 +73,24 @@ public final class Discovery {
         .build();
   }
 
-  private static String describe(String uri, int status) {
+  private static String describe(String uri, JettyServiceClient.Answer answer) {
+    String body = new String(answer.body(), StandardCharsets.UTF_8).strip();
     return String.format(
         Locale.ROOT,
-        "%s/discover answered with HTTP status %d. %s",
+        "%s/discover answered with HTTP status %d. %s%s",
         uri,
-        status,
-        DiscoveryAdvice.forStatus(status));
+        answer.status(),
+        DiscoveryAdvice.forStatus(answer.status()),
+        body.isEmpty() ? "" : ". Its answer was: " + quoted(body));
+  }
+
+  /** Returns the beginning of a service's text as one line without control characters. */
+  private static String quoted(String text) {
+    String line = TerminalText.line(text);
+    if (line.codePointCount(0, line.length()) <= MAX_QUOTED) {
+      return line;
+    }
+    return line.substring(0, line.offsetByCodePoints(0, MAX_QUOTED)) + "...";
   }
 
   /** Returns the error for a request that got no answer. */
@@ -90,9 +116,9 @@ public final class Discovery {
   private String tryOtherVersion(String uri, Deployment address) {
     boolean http11 = !address.getHttp11();
     Deployment other = address.toBuilder().setHttp11(http11).build();
-    int status;
+    JettyServiceClient.Answer answer;
     try {
-      status = client.get(uri + "/discover", other, ACCEPT, PROBE_MILLIS).status();
+      answer = client.get(uri + "/discover", other, ACCEPT, PROBE_MILLIS);
     } catch (IOException e) {
       return "The server answers neither HTTP/2 nor HTTP/1.1. Check the port, and whether the uri must begin with "
           + (uri.startsWith("https:") ? "http://" : "https://");
@@ -101,7 +127,9 @@ public final class Discovery {
         http11
             ? "The server speaks only HTTP/1.1, so register it with \"use_http_11\": true"
             : "The server speaks only HTTP/2, so register it without \"use_http_11\"";
-    return status == 200 ? advice : advice + ". With that version, " + describe(uri, status);
+    return answer.status() == 200
+        ? advice
+        : advice + ". With that version, " + describe(uri, answer);
   }
 
   private static void checkHeaders(Map<String, String> headers) {

@@ -27,7 +27,7 @@ final class DiscoveryAdvice {
           "This server follows no redirects. Register the address that the redirect leads to";
       case 429, 502, 503, 504 ->
           "The service is overloaded, or a proxy cannot reach it. Check that it runs, and try again";
-      default -> "Look for the cause in the log of the service";
+      default -> "Look for the cause in the answer or in the log of the service";
     };
   }
 

@@ -2,6 +2,7 @@ package io.raftlessons.cluster.services.invoker;
 
 import com.google.protobuf.ByteString;
 import io.raftlessons.cluster.services.ServiceCallException;
+import io.raftlessons.cluster.services.protocol.ProtocolVersion;
 import io.raftlessons.cluster.services.wire.Deployment;
 import io.raftlessons.runtime.Reasons;
 import java.io.EOFException;
@@ -60,7 +61,6 @@ import org.slf4j.LoggerFactory;
  * registered services.
  */
 public final class JettyServiceClient implements ServiceClient, AutoCloseable {
-  private static final String PROTOCOL = "application/vnd.restate.invocation.v6";
   private static final int MAX_THREADS = 8;
   private static final int MAX_QUEUED = 10_000;
 
@@ -206,6 +206,7 @@ public final class JettyServiceClient implements ServiceClient, AutoCloseable {
 
   @Override
   public Stream open(Deployment deployment, String path, String id, Listener listener) {
+    String protocol = ProtocolVersion.ofStored(deployment.getProtocolVersion()).contentType();
     AsyncRequestContent body = new AsyncRequestContent();
     AtomicBoolean ended = new AtomicBoolean();
     Consumer<String> end =
@@ -220,8 +221,8 @@ public final class JettyServiceClient implements ServiceClient, AutoCloseable {
             .headers(
                 headers ->
                     headers
-                        .put("content-type", PROTOCOL)
-                        .put("accept", PROTOCOL)
+                        .put("content-type", protocol)
+                        .put("accept", protocol)
                         .put("x-restate-invocation-id", id))
             .body(body)
             .onRequestFailure(JettyServiceClient::closeIfAborted)

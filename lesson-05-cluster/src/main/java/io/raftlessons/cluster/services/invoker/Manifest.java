@@ -2,11 +2,13 @@ package io.raftlessons.cluster.services.invoker;
 
 import com.google.common.base.Ascii;
 import io.raftlessons.cluster.services.ServiceCallException;
+import io.raftlessons.cluster.services.protocol.ProtocolVersion;
 import io.raftlessons.cluster.services.wire.Deployment;
 import io.raftlessons.cluster.services.wire.Handler;
 import io.raftlessons.cluster.services.wire.RetryPolicy;
 import io.raftlessons.cluster.services.wire.Service;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import tools.jackson.core.JacksonException;
@@ -15,9 +17,6 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Reads the manifest in which a service lists its handlers. Unknown fields are ignored. */
 final class Manifest {
-  /** The version of the service protocol that this server speaks. */
-  static final int PROTOCOL = 6;
-
   private static final int MAX_NAME = 128;
   private static final String NAME = "[A-Za-z_][A-Za-z0-9_.\\-]*";
   private static final JsonMapper JSON = new JsonMapper();
@@ -27,10 +26,11 @@ final class Manifest {
   /**
    * Returns the deployment that the manifest describes, without id and URI.
    *
-   * @throws ServiceCallException if the manifest is damaged, or if the service does not speak this
-   *     server's version of the protocol
+   * @param newest the newest version of the protocol that all members speak
+   * @throws ServiceCallException if the manifest is damaged, or if the service speaks no version of
+   *     the protocol that the cluster speaks
    */
-  static Deployment.Builder read(byte[] text) {
+  static Deployment.Builder read(byte[] text, ProtocolVersion newest) {
     JsonNode manifest;
     try {
       manifest = JSON.readTree(text);
@@ -42,20 +42,11 @@ final class Manifest {
     }
     int lowest = manifest.path("minProtocolVersion").asInt(0);
     int highest = manifest.path("maxProtocolVersion").asInt(0);
-    if (lowest > PROTOCOL || highest < PROTOCOL) {
-      throw new ServiceCallException(
-          400,
-          String.format(
-              Locale.ROOT,
-              "the service speaks versions %d to %d of the service protocol, and this server speaks %d. Use a version of the SDK that supports it",
-              lowest,
-              highest,
-              PROTOCOL));
-    }
     Deployment.Builder deployment =
         Deployment.newBuilder()
             .setMinProtocolVersion(lowest)
             .setMaxProtocolVersion(highest)
+            .setProtocolVersion(choose(lowest, highest, newest).stored())
             .setRequestResponse(
                 manifest.path("protocolMode").asString("").equals("REQUEST_RESPONSE"));
     Set<String> names = new HashSet<>();
@@ -70,6 +61,22 @@ final class Manifest {
       throw broken("contains no service");
     }
     return deployment;
+  }
+
+  /** Returns the newest version of the protocol that the service and all members speak. */
+  private static ProtocolVersion choose(int lowest, int highest, ProtocolVersion newest) {
+    for (ProtocolVersion version : List.of(newest, ProtocolVersion.V6)) {
+      if (lowest <= version.number() && version.number() <= highest) {
+        return version;
+      }
+    }
+    throw new ServiceCallException(
+        400,
+        String.format(
+            Locale.ROOT,
+            "the service speaks versions %d to %d of the service protocol. This cluster speaks 6, and also 7 once all its members run version 0.21 or later. Use a version of the SDK that supports one of them",
+            lowest,
+            highest));
   }
 
   private static Service service(JsonNode json) {

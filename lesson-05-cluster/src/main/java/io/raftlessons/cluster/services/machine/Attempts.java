@@ -12,6 +12,7 @@ import io.raftlessons.cluster.services.machine.wire.InvocationState.ErrorKind;
 import io.raftlessons.cluster.services.protocol.Frame;
 import io.raftlessons.cluster.services.protocol.FrameDecoder;
 import io.raftlessons.cluster.services.protocol.MessageType;
+import io.raftlessons.cluster.services.protocol.ProtocolVersion;
 import io.raftlessons.cluster.services.protocol.wire.Error;
 import io.raftlessons.cluster.services.protocol.wire.Start;
 import io.raftlessons.cluster.services.protocol.wire.StateEntry;
@@ -69,6 +70,7 @@ final class Attempts {
         Objects.requireNonNull(deployments.directory().deployments().get(chosen), chosen);
     VirtualObject object = objects.get(invocation.object());
     long time = invocations.time();
+    ProtocolVersion protocol = ProtocolVersion.ofStored(deployment.getProtocolVersion());
     // Old calls that fail again and again must not starve the calls that can end and make room.
     boolean yields = state.getFailures() > 0 && !table.journals().isLargestHere(invocation);
     return Optional.of(
@@ -77,19 +79,22 @@ final class Attempts {
             deployment,
             deployments.handler(chosen, state.getService(), state.getHandler()),
             "/invoke/" + state.getService() + "/" + state.getHandler(),
-            () -> replay(invocation, object, time),
+            () -> replay(invocation, object, time, protocol),
             invocation.journal().size(),
             yields ? invocations.quorumTime() : state.getCreated()));
   }
 
-  private static ByteString replay(Invocation invocation, VirtualObject object, long time) {
+  private static ByteString replay(
+      Invocation invocation, VirtualObject object, long time, ProtocolVersion protocol) {
     List<ByteString> frames = new ArrayList<>();
-    frames.add(Frame.of(MessageType.START, startMessage(invocation, object, time)).toBytes());
+    frames.add(
+        Frame.of(MessageType.START, startMessage(invocation, object, time, protocol)).toBytes());
     invocation.journal().entries().forEach(entry -> frames.add(entry.value().toBytes()));
     return ByteString.copyFrom(frames); // shares the memory of the journal
   }
 
-  private static Start startMessage(Invocation invocation, VirtualObject object, long time) {
+  private static Start startMessage(
+      Invocation invocation, VirtualObject object, long time, ProtocolVersion protocol) {
     InvocationState state = invocation.state();
     Start.Builder start =
         Start.newBuilder()
@@ -100,6 +105,9 @@ final class Attempts {
             .setRetryCountSinceLastStoredEntry(state.getFailures())
             .setDurationSinceLastStoredEntry(time - state.getLastProgress())
             .setRandomSeed(InvocationIds.randomSeed(state.getId()));
+    if (protocol == ProtocolVersion.V7 && !state.getIdempotencyKey().isEmpty()) {
+      start.setIdempotencyKey(state.getIdempotencyKey());
+    }
     for (PersistentMap.Entry<String, ByteString> value : object.values()) {
       start.addStateMap(
           StateEntry.newBuilder().setKey(VirtualObject.bytes(value.key())).setValue(value.value()));
@@ -125,7 +133,7 @@ final class Attempts {
           return Replies.invalid("the service has sent a message after its last one");
         }
         table.allowance().setOpen(false);
-        apply(invocation, frame, told.getKnownEntries());
+        apply(invocation, frame, told);
       }
       return Replies.OK;
     } catch (RefusedCommandException e) {
@@ -210,11 +218,16 @@ final class Attempts {
     return null;
   }
 
-  private void apply(Invocation invocation, Frame frame, int knownEntries)
+  private void apply(Invocation invocation, Frame frame, Told told)
       throws RefusedCommandException, InvalidProtocolBufferException {
+    int knownEntries = told.getKnownEntries();
+    boolean isVersion7 = ProtocolVersion.ofStored(told.getProtocolVersion()) == ProtocolVersion.V7;
     switch (frame.type()) {
       case MessageType.SUSPENSION -> {
-        Suspension suspension = Suspension.parseFrom(frame.content());
+        Suspension suspension =
+            isVersion7
+                ? Protocol7.suspension(frame.content())
+                : Suspension.parseFrom(frame.content());
         requireRoom(suspension);
         List<String> awaited = NotificationId.awaitedBy(suspension);
         if (invocations.rules().has(Rule.REFUSES_EARLY_SUSPENSION)
@@ -228,14 +241,35 @@ final class Attempts {
       }
       case MessageType.ERROR -> {
         Error error = Error.parseFrom(frame.content());
-        fail(
-            invocation,
-            error.getCode(),
-            error.getMessage(),
-            error.hasNextRetryDelay() ? Optional.of(error.getNextRetryDelay()) : Optional.empty());
+        applyError(invocation, error, isVersion7 ? error.getBehavior() : Error.Behavior.RETRY);
       }
-      default -> commands.apply(acknowledgeCancel(invocation, knownEntries), frame);
+      default -> {
+        if (isVersion7) {
+          Protocol7.refuseScope(frame);
+        }
+        commands.apply(acknowledgeCancel(invocation, knownEntries), frame);
+      }
     }
+  }
+
+  private void applyError(Invocation invocation, Error error, Error.Behavior behavior) {
+    String text = shortened(error.getMessage());
+    switch (behavior) {
+      case PAUSE -> invocations.retry(invocation, text, ErrorKind.OTHER, Invocation.PAUSED);
+      case FAIL -> invocations.end(invocation, Notifications.failedOutput(error.getCode(), text));
+      case RETRY, UNRECOGNIZED ->
+          fail(
+              invocation,
+              error.getCode(),
+              text,
+              error.hasNextRetryDelay()
+                  ? Optional.of(error.getNextRetryDelay())
+                  : Optional.empty());
+    }
+  }
+
+  private static String shortened(String error) {
+    return error.substring(0, Math.min(error.length(), MAX_ERROR_LENGTH));
   }
 
   /** Records that a handler has seen its cancellation, if it takes a step after receiving it. */
@@ -296,7 +330,7 @@ final class Attempts {
             .handler(state.getDeployment(), state.getService(), state.getHandler())
             .getRetryPolicy();
     int failures = invocation.countedFailures() + 1;
-    String shortened = error.substring(0, Math.min(error.length(), MAX_ERROR_LENGTH));
+    String shortened = shortened(error);
     if (delay.isPresent() && invocations.rules().has(Rule.EXEMPTS_FAILURES_FROM_POLICY)) {
       // The SDK counts these attempts, and turns the last failure into the result of the step.
       invocations.retry(exempt(invocation), shortened, ErrorKind.OTHER, delay.get());

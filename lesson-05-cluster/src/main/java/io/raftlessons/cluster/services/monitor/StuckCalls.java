@@ -41,8 +41,8 @@ final class StuckCalls {
 
   /**
    * Counts a call if it is stuck. A call that waits for room in the journals is left to {@link
-   * JournalWatch}, and one that waits for postponed attempts to {@link PostponedSlots}, because
-   * their services need no repair.
+   * JournalWatch}, and one that waits for a slot to {@link PostponedSlots}, because their services
+   * need no repair.
    *
    * @param isOutOfAttempts whether the retry policy has paused the call
    * @param logTime the log time in milliseconds; empty if this node does not know it

@@ -60,6 +60,11 @@ public final class FrameDecoder {
    * @param isLast whether the frame ends here
    */
   public record Piece(int type, ByteString bytes, boolean isLast) {
+    /** Returns the frame with the bytes of this piece, which must begin with the header. */
+    public Frame frame() {
+      return frame(0);
+    }
+
     private Frame frame(long sharedFromBytes) {
       int flags = Short.toUnsignedInt(bytes.substring(2, 4).asReadOnlyByteBuffer().getShort());
       ByteString content = bytes.substring(Frame.HEADER_BYTES);

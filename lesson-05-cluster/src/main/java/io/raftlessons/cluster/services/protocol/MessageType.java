@@ -8,6 +8,8 @@ public final class MessageType {
   public static final int END = 0x0003;
   public static final int COMMAND_ACK = 0x0004;
   public static final int PROPOSE_RUN_COMPLETION = 0x0005;
+  public static final int AWAITING_ON = 0x0006;
+  public static final int PROPOSE_RUN_COMPLETION_ACK = 0x0007;
 
   public static final int INPUT = 0x0400;
   public static final int OUTPUT = 0x0401;

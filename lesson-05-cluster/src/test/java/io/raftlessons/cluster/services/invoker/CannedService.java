@@ -38,6 +38,9 @@ public final class CannedService implements AutoCloseable {
 
   public volatile String manifest = MANIFEST;
 
+  /** The header "accept" of the latest request. */
+  volatile String accept = "";
+
   public CannedService() throws IOException {
     server = LocalHttp.server();
     server.createContext("/", this::answer);
@@ -50,6 +53,7 @@ public final class CannedService implements AutoCloseable {
 
   private void answer(HttpExchange exchange) throws IOException {
     exchange.getRequestBody().readAllBytes();
+    accept = String.valueOf(exchange.getRequestHeaders().getFirst("accept"));
     String path = exchange.getRequestURI().getPath();
     ByteString body =
         switch (path.substring(path.lastIndexOf('/') + 1)) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.google.protobuf.ByteString;
+import io.raftlessons.cluster.log.RuleLevel;
 import io.raftlessons.cluster.security.TestAuthority;
 import io.raftlessons.cluster.services.ServiceCallException;
 import io.raftlessons.cluster.services.wire.Deployment;
@@ -32,7 +33,7 @@ class DiscoveryTest {
 
   private final JettyServiceClient client =
       new JettyServiceClient(1_000, DiscoveryTest::resolve, null);
-  private final Discovery discovery = new Discovery(client);
+  private final Discovery discovery = new Discovery(client, () -> RuleLevel.LATEST);
   private CannedService service;
 
   private static void resolve(
@@ -84,6 +85,31 @@ class DiscoveryTest {
         .startsWith("502 ")
         .contains("HTTP status " + status, advice)
         .doesNotContain("Start it");
+  }
+
+  @Test
+  void bodyOfAFailedDiscoveryIsShownAsOneShortLine() {
+    service.status = 500;
+    service.manifest = "unknown feature\n\u001b[2J" + "x".repeat(100_000);
+    assertThat(refusal(service.uri(), true))
+        .contains("Its answer was: unknown feature\\n\\u001b[2Jxxx")
+        .endsWith("x...")
+        .hasSizeLessThan(700);
+  }
+
+  @Test
+  void discoveryAcceptsVersion5OfTheManifest() {
+    discovery.discover(address(service.uri(), true));
+    assertThat(service.accept).contains("endpointmanifest.v5+json", "endpointmanifest.v3+json");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"V0_20, 0", "V0_21, 7"})
+  void j42Version7IsChosenOnlyIfAllMembersKnowIt(RuleLevel level, int stored) {
+    service.manifest =
+        CannedService.MANIFEST.replace("\"maxProtocolVersion\":6", "\"maxProtocolVersion\":7");
+    Deployment found = new Discovery(client, () -> level).discover(address(service.uri(), true));
+    assertThat(found.getProtocolVersion()).isEqualTo(stored);
   }
 
   @Test

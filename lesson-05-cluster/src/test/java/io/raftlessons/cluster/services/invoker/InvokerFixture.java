@@ -18,6 +18,7 @@ import io.raftlessons.cluster.services.machine.ServiceMachine;
 import io.raftlessons.cluster.services.machine.ServiceMessages;
 import io.raftlessons.cluster.services.machine.wire.InvocationState;
 import io.raftlessons.cluster.services.protocol.MessageType;
+import io.raftlessons.cluster.services.protocol.ProtocolVersion;
 import io.raftlessons.cluster.services.protocol.wire.Failure;
 import io.raftlessons.cluster.services.protocol.wire.OutputCommand;
 import io.raftlessons.cluster.services.wire.AttemptFailed;
@@ -133,6 +134,17 @@ final class InvokerFixture implements Leadership {
                 PutDeployment.newBuilder().setDeployment(deployment).setLimits(Limits.NEWEST))
             .build());
     lead(1);
+  }
+
+  /** Registers the deployment again, with this version of the protocol. */
+  void register(ProtocolVersion protocol) {
+    Deployment.Builder deployment =
+        requireNonNull(machine.directory().deployments().get("dp_1")).toBuilder()
+            .setProtocolVersion(protocol.stored());
+    apply(
+        ServiceCommand.newBuilder()
+            .setPutDeployment(PutDeployment.newBuilder().setDeployment(deployment))
+            .build());
   }
 
   /** Returns the log time. */
@@ -273,6 +285,10 @@ final class InvokerFixture implements Leadership {
   }
 
   String callService(String name, int inputBytes) {
+    return callService(name, inputBytes, "");
+  }
+
+  String callService(String name, int inputBytes, String idempotencyKey) {
     byte[] unique = ByteBuffer.allocate(InvocationIds.UNIQUE_BYTES).putInt(++calls).array();
     String id = InvocationIds.create(name, "", unique);
     String handler =
@@ -282,6 +298,7 @@ final class InvokerFixture implements Leadership {
             .setId(id)
             .setService(name)
             .setHandler(handler)
+            .setIdempotencyKey(idempotencyKey)
             .setInput(ByteString.copyFrom(new byte[inputBytes]))
             .build();
     assertThat(apply(ServiceCommand.newBuilder().setInvoke(invoke).build()).getCreated()).isTrue();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.google.protobuf.ByteString;
+import io.raftlessons.cluster.log.RuleLevel;
 import io.raftlessons.cluster.services.ServiceCallException;
 import io.raftlessons.cluster.services.wire.Deployment;
 import io.raftlessons.runtime.FreePorts;
@@ -80,7 +81,7 @@ class JettyServiceClientTest {
 
   private ServiceCallException refusal() {
     return assertThatExceptionOfType(ServiceCallException.class)
-        .isThrownBy(() -> new Discovery(client).discover(address()))
+        .isThrownBy(() -> new Discovery(client, () -> RuleLevel.LATEST).discover(address()))
         .actual();
   }
 
@@ -372,7 +373,7 @@ class JettyServiceClientTest {
             },
             Thread.ofPlatform().daemon()::start);
     Deployment found =
-        new Discovery(client)
+        new Discovery(client, () -> RuleLevel.LATEST)
             .discover(address().toBuilder().setHttp11(true).putHeaders("X-Api-Key", "k").build());
 
     assertThat(request.join()).startsWith("GET /discover HTTP/1.1\r\n").contains("X-Api-Key: k");

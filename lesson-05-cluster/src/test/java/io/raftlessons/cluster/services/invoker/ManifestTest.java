@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.raftlessons.cluster.services.ServiceCallException;
+import io.raftlessons.cluster.services.protocol.ProtocolVersion;
 import io.raftlessons.cluster.services.wire.Deployment;
 import io.raftlessons.cluster.services.wire.Handler;
 import io.raftlessons.cluster.services.wire.RetryPolicy;
@@ -21,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests reading manifests: one of a real SDK, and wrong ones. */
 class ManifestTest {
   private static Deployment.Builder read(String text) throws ServiceCallException {
-    return Manifest.read(text.getBytes(StandardCharsets.UTF_8));
+    return Manifest.read(text.getBytes(StandardCharsets.UTF_8), ProtocolVersion.V7);
   }
 
   private static String with(String services) {
@@ -35,7 +36,7 @@ class ManifestTest {
     Deployment.Builder deployment;
     try (InputStream manifest =
         Objects.requireNonNull(getClass().getResourceAsStream("/services/manifest.json"))) {
-      deployment = Manifest.read(manifest.readAllBytes());
+      deployment = Manifest.read(manifest.readAllBytes(), ProtocolVersion.V7);
     }
 
     assertThat(deployment.getMinProtocolVersion()).isEqualTo(5);
@@ -138,24 +139,30 @@ class ManifestTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1, 5, false", "5, 6, true", "6, 6, true", "5, 7, true", "7, 8, false"})
-  void serviceMustSpeakVersion6OfTheProtocol(int lowest, int highest, boolean accepted)
-      throws ServiceCallException {
-    String manifest =
-        String.format(
+  @CsvSource({"5, 6, V7, 0", "6, 6, V7, 0", "5, 7, V7, 7", "7, 8, V7, 7", "5, 7, V6, 0"})
+  void newestVersionThatServiceAndClusterSpeakIsStored(
+      int lowest, int highest, ProtocolVersion newest, int stored) {
+    assertThat(Manifest.read(speaking(lowest, highest), newest).getProtocolVersion())
+        .isEqualTo(stored);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 5, V7", "8, 9, V7", "7, 8, V6"})
+  void serviceWithoutACommonVersionIsRefused(int lowest, int highest, ProtocolVersion newest) {
+    assertThatExceptionOfType(ServiceCallException.class)
+        .isThrownBy(() -> Manifest.read(speaking(lowest, highest), newest))
+        .withMessageContaining("versions %s to %s", lowest, highest)
+        .withMessageContaining("This cluster speaks 6")
+        .satisfies(e -> assertThat(e.httpStatus()).isEqualTo(400));
+  }
+
+  private static byte[] speaking(int lowest, int highest) {
+    return String.format(
             Locale.ROOT,
             "{\"minProtocolVersion\":%d,\"maxProtocolVersion\":%d,\"services\":[{\"name\":\"A\",\"ty\":\"SERVICE\"}]}",
             lowest,
-            highest);
-    if (accepted) {
-      assertThat(read(manifest).getServicesCount()).isEqualTo(1);
-    } else {
-      assertThatExceptionOfType(ServiceCallException.class)
-          .isThrownBy(() -> read(manifest))
-          .withMessageContaining("versions %s to %s", lowest, highest)
-          .withMessageContaining("this server speaks 6")
-          .satisfies(e -> assertThat(e.httpStatus()).isEqualTo(400));
-    }
+            highest)
+        .getBytes(StandardCharsets.UTF_8);
   }
 
   @ParameterizedTest

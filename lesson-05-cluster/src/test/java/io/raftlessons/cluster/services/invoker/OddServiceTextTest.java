@@ -3,6 +3,7 @@ package io.raftlessons.cluster.services.invoker;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftlessons.cluster.services.ServiceCallException;
+import io.raftlessons.cluster.services.protocol.ProtocolVersion;
 import io.raftlessons.cluster.text.OddTexts;
 import org.junit.jupiter.api.Test;
 
@@ -27,12 +28,12 @@ class OddServiceTextTest {
     OddTexts.check(
         100_000,
         ServiceCallException.class,
-        text -> Manifest.read(text.getBytes(UTF_8)),
+        text -> Manifest.read(text.getBytes(UTF_8), ProtocolVersion.V7),
         manifest.formatted("10"));
     OddTexts.check(
         900,
         ServiceCallException.class,
-        number -> Manifest.read(manifest.formatted(number).getBytes(UTF_8)),
+        number -> Manifest.read(manifest.formatted(number).getBytes(UTF_8), ProtocolVersion.V7),
         "1e99999999",
         "\"1e99999999\"",
         "12.5");
