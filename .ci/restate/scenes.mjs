@@ -7,7 +7,6 @@ import * as restate from "@restatedev/restate-sdk";
 const ROW = {
   adminStatus: "the admin API answers",
   attempts: "`maxAttempts`",
-  awakeable: "a second result",
   body: "a body whose content type",
   cancelled: "a call that is cancelled",
   code: "the status of an error",
@@ -25,9 +24,7 @@ const ROW = {
   open: "a handler with `ingressPrivate: false`",
   origins: "browsers can call",
   patch: "`PATCH /services/NAME` also",
-  pause: "`PauseError`",
   removal: "a deployment can be removed",
-  request: "`ctx.request().idempotencyKey`",
   restart: "`restart-as-new` from any step",
   retention: "`journalRetention`",
   scopes: "scopes",
@@ -203,10 +200,15 @@ export const scenes = {
   ...Object.fromEntries(["retry", "pause", "fail"].map((choice) => [`option onJournalMismatchErrors: ${choice}`,
     option({ onJournalMismatchErrors: choice },
       () => counting(async (runs, ctx) => (await (runs === 2 ? ctx.sleep(1) : ctx.run("step", () => 1)), runs === 1 ? fail() : runs)),
-      async (t, path, see) => { const end = await fate(t, path); see("end", end.status ?? end, choice !== "retry" && ROW.pause); })])),
+      async (t, path, see) => { const end = await fate(t, path); see("end", end.status ?? end); })])),
   "option enableLazyState": async (t) => {
     const add = async (ctx) => { const n = (await ctx.get("n")) + 1; ctx.set("n", n); return [n, await ctx.stateKeys()]; };
     await t.deploy(object(t.name, { add }, { enableLazyState: true }));
+    t.see("outputs", [await t.call(`${t.name}/k/add`), await t.call(`${t.name}/k/add`)]);
+  },
+  "option state.preload": async (t) => {
+    const add = async (ctx) => { for (const name of ["listed", "other"]) ctx.set(name, (await ctx.get(name)) + 1); return await ctx.get("other"); };
+    await t.deploy(object(t.name, { add }, { state: { preload: ["listed"] } }));
     t.see("outputs", [await t.call(`${t.name}/k/add`), await t.call(`${t.name}/k/add`)]);
   },
   "option workflowRetention": async (t) => {
@@ -283,7 +285,7 @@ export const scenes = {
   },
   "PauseError": async (t) => {
     await t.deploy(service(t.name, { h: counting((runs, ctx) => ctx.run(() => (runs === 1 ? fail(new restate.PauseError("wait")) : runs))) }));
-    t.see("end", await fate(t, `${t.name}/h`), ROW.pause);
+    t.see("end", await fate(t, `${t.name}/h`));
   },
 
   // The context
@@ -299,8 +301,7 @@ export const scenes = {
     const response = await t.call(`${t.name}/a%2Fb%20%C3%BC/h?q=1`, 7, { ...key("k"), "x-mine": "2", authorization: "Bearer x", "x-restate-ingress-path": "/forged", "x-restate-mine": "3" });
     const { json } = response;
     t.see("id", json.id === response.header("x-restate-id"));
-    for (const field of ["target", "key", "body", "extraArgs", "aborted", "scope", "limitKey"]) t.see(field, json[field]);
-    t.see("idempotencyKey", json.idempotencyKey, ROW.request);
+    for (const field of ["target", "key", "body", "extraArgs", "aborted", "idempotencyKey", "scope", "limitKey"]) t.see(field, json[field]);
     const hidden = ["host", "idempotency-key", "x-restate-mine"];
     for (const name of hidden) t.see(`header ${name}`, json.headers[name], ROW.headers);
     t.see("other headers", Object.entries(json.headers).filter(([name]) => !hidden.includes(name)).sort());
@@ -384,7 +385,7 @@ export const scenes = {
     ctx.resolveAwakeable(id, "second");
     await ctx.sleep(1000);
     return await promise;
-  }, {}, { row: ROW.awakeable }),
+  }),
   "malformed ids in a handler": async (t) => {
     const steps = { resolveAwakeable: (ctx) => ctx.resolveAwakeable("nonsense", 1), cancel: (ctx) => ctx.cancel("nonsense"), attach: (ctx) => ctx.attach("nonsense") };
     await t.deploy(service(t.name, Object.fromEntries(Object.entries(steps).map(([name, step]) => [name, async (ctx) => (await step(ctx), await ctx.sleep(10))])), twice("pause")));
@@ -437,6 +438,8 @@ export const scenes = {
     await t.deploy(service(t.name, { echo, scoped: (ctx) => ctx.scope("s").serviceClient({ name: t.name }).echo(1),
       limited: (ctx) => ctx.scope("s").serviceClient({ name: t.name }).echo(1, rpc.opts({ limitKey: "l" })) }, twice("pause")));
     for (const name of ["scoped", "limited"]) t.see(name, await fate(t, `${t.name}/${name}`), ROW.scopes);
+    t.see("scope of a client", await t.call(`restate/scope/s/call/${t.name}/echo`, 1), ROW.scopes);
+    t.see("limit key of a client without a scope", await t.call(`${t.name}/echo`, 1, { "x-restate-limit-key": "l" }));
   },
   "cancel by a handler": output(async (ctx, name) => {
     const [a, b] = [client(ctx, name).forever(), client(ctx, name).parent()];
@@ -648,6 +651,16 @@ export const scenes = {
     t.see("from a step", await t.change(id, "restart-as-new?from=1"), ROW.restart);
     t.see("purge", [await t.change(id, "purge"), (await t.attach(id)).status, (await call()).status]);
     for (const name of ["cancel", "kill", "pause", "resume", "purge", "restart-as-new"]) t.see(`${name} of an unknown call`, await t.change(id, name), name !== "restart-as-new" && ROW.adminStatus);
+  },
+  "the example with the Java SDK": async (t) => {
+    t.see("registered", await t.until(async () => (await t.register({ uri: "http://127.0.0.1:9080" })).status === 201));
+    const add = (headers) => t.call("Visits/home/add", undefined, headers);
+    t.see("outputs", [await add(), await add(key("k")), await add(key("k"))]);
+    const id = await t.send("Visits/home/addLater");
+    await t.reach(id, "running");
+    await sleep(1000);
+    await t.change(id, "cancel");
+    t.see("cancelled", [(await t.attach(id)).status, await add()]);
   },
   "lists, bulk changes and state": async (t) => {
     await t.deploy(object(t.name, { echo }));
