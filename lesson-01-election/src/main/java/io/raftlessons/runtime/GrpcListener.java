@@ -3,6 +3,7 @@ package io.raftlessons.runtime;
 import io.grpc.BindableService;
 import io.grpc.Metadata;
 import io.grpc.Server;
+import io.grpc.ServerBuilder;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallExecutorSupplier;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
@@ -13,6 +14,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,8 +36,13 @@ final class GrpcListener {
 
   /**
    * @param peers handles the streams of peers
+   * @param guard see {@link GuardedGrpc#transport}
    */
-  GrpcListener(GrpcOptions options, NettyThread receiving, PeerService peers) {
+  GrpcListener(
+      GrpcOptions options,
+      NettyThread receiving,
+      PeerService peers,
+      Consumer<ServerBuilder<?>> guard) {
     this.options = options;
     ReceivedBytes received = new ReceivedBytes();
     NettyServerBuilder builder =
@@ -60,6 +67,7 @@ final class GrpcListener {
             .permitKeepAliveWithoutCalls(true)
             .addService(GrpcIncoming.service(options, peers, received));
     options.tls().ifPresent(tls -> builder.sslContext(tls.server()));
+    guard.accept(builder);
     if (options.services().isEmpty()) {
       serviceThreads = null;
     } else {

@@ -1,7 +1,9 @@
 package io.raftlessons.runtime;
 
+import io.grpc.ServerBuilder;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Carries each stream as one call of gRPC. */
@@ -15,13 +17,15 @@ final class GrpcStreamLayer implements StreamLayer {
 
   private final GrpcOptions options;
   private final NettyThread thread;
+  private final Consumer<ServerBuilder<?>> guard;
 
   /** The server that peers connect to; null before the start. */
   private volatile @Nullable GrpcListener listener;
 
-  GrpcStreamLayer(GrpcOptions options, NettyThread thread) {
+  GrpcStreamLayer(GrpcOptions options, NettyThread thread, Consumer<ServerBuilder<?>> guard) {
     this.options = options;
     this.thread = thread;
+    this.guard = guard;
   }
 
   @Override
@@ -36,7 +40,7 @@ final class GrpcStreamLayer implements StreamLayer {
 
   @Override
   public int listen(PeerService service) throws IOException {
-    GrpcListener starting = new GrpcListener(options, thread, service);
+    GrpcListener starting = new GrpcListener(options, thread, service, guard);
     int port = starting.start();
     listener = starting;
     thread.whenEnded(starting::stopServices);

@@ -9,7 +9,7 @@ import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 
 /** Answers a request for a foreign host name with 403, and passes all other requests on. */
-final class HostGuard extends Handler.Wrapper {
+sealed class HostGuard extends Handler.Wrapper permits AccountGuard {
   private final AllowedHosts hosts;
   private final String source;
 
@@ -28,8 +28,12 @@ final class HostGuard extends Handler.Wrapper {
     if (refusal.isEmpty()) {
       return super.handle(request, response, callback);
     }
-    response.setStatus(HttpStatus.FORBIDDEN_403);
-    JettyErrors.write(response, callback, refusal.get(), source);
+    refuse(response, callback, refusal.get());
     return true;
+  }
+
+  final void refuse(Response response, Callback callback, String reason) {
+    response.setStatus(HttpStatus.FORBIDDEN_403);
+    JettyErrors.write(response, callback, reason, source);
   }
 }

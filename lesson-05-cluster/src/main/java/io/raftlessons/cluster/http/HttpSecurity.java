@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.Settings;
+import io.raftlessons.cluster.security.AllowedAccounts;
 import io.raftlessons.cluster.security.ClusterTls;
 import io.raftlessons.cluster.security.ReachablePorts;
 import io.raftlessons.runtime.AllowedHosts;
@@ -23,19 +24,24 @@ import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The protection of an HTTP server: TLS, a token, or a check of the host name.
+ * The protection of an HTTP server: TLS, a token, or checks of the host name and the account.
  *
  * @param tls the certificate of the node; empty for a server without TLS
  * @param token the token that requests must contain; empty if they need none
  * @param hosts the host names that requests without a token may have; empty to accept all
+ * @param accounts the accounts whose requests need no token; empty to accept all. Requires {@code
+ *     hosts}
  */
 public record HttpSecurity(
-    Optional<ClusterTls> tls, Optional<String> token, Optional<AllowedHosts> hosts) {
+    Optional<ClusterTls> tls,
+    Optional<String> token,
+    Optional<AllowedHosts> hosts,
+    Optional<AllowedAccounts> accounts) {
   /** The settings of a server that accepts every request. */
   public static final HttpSecurity NONE = new HttpSecurity(Optional.empty(), Optional.empty());
 
   public HttpSecurity(Optional<ClusterTls> tls, Optional<String> token) {
-    this(tls, token, Optional.empty());
+    this(tls, token, Optional.empty(), Optional.empty());
   }
 
   /**
@@ -50,7 +56,8 @@ public record HttpSecurity(
     List<String> names = new ArrayList<>(config.get(Settings.ALLOWED_HOSTS));
     names.add(config.bindAddress());
     names.add(config.get(Settings.ADVERTISED_ADDRESS));
-    return new HttpSecurity(tls, token, Optional.of(new AllowedHosts(names)));
+    return new HttpSecurity(
+        tls, token, Optional.of(new AllowedHosts(names)), AllowedAccounts.of(config));
   }
 
   /** Returns the settings of a connector with TLS; empty for one without. */
@@ -59,8 +66,8 @@ public record HttpSecurity(
   }
 
   /**
-   * Returns a handler that refuses requests without the token or for a foreign host name, and
-   * passes all others on.
+   * Returns a handler that refuses requests without the token, for a foreign host name or of
+   * another account, and passes all others on.
    *
    * @param source the component that the error answers name in {@code source}
    * @param open requests that need no token: a path such as "/health", or a method and a path such
@@ -70,6 +77,7 @@ public record HttpSecurity(
   public Handler.Wrapper guard(String source, Set<String> open) {
     return token
         .<Handler.Wrapper>map(secret -> new TokenGuard(secret, source, open))
+        .or(() -> accounts.map(allowed -> new AccountGuard(allowed, hosts.orElseThrow(), source)))
         .or(() -> hosts.map(allowed -> new HostGuard(allowed, source)))
         .orElseGet(Handler.Wrapper::new);
   }

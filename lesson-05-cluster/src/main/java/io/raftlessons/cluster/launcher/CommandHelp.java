@@ -39,6 +39,7 @@ final class CommandHelp {
           Settings.ADMIN_TOKEN_FILE,
           Settings.INGRESS_TOKEN_FILE,
           Settings.ALLOWED_ORIGINS,
+          Settings.ALLOWED_ACCOUNTS,
           Settings.INSECURE);
 
   private final Help help;

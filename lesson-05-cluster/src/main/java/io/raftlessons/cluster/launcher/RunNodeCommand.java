@@ -9,6 +9,7 @@ import io.raftlessons.cluster.node.StandaloneNode;
 import io.raftlessons.cluster.node.StartProgress;
 import io.raftlessons.cluster.operator.CreationClaim;
 import io.raftlessons.cluster.operator.NodeCalls;
+import io.raftlessons.cluster.security.AllowedAccounts;
 import io.raftlessons.cluster.security.ClusterTls;
 import io.raftlessons.cluster.security.NativeCrypto;
 import io.raftlessons.cluster.security.ReachablePorts;
@@ -85,7 +86,8 @@ final class RunNodeCommand extends BaseCommand {
     progress.explainAfter(config.get(Settings.READY_TIMEOUT));
     try (NodeCalls calls = new NodeCalls(tls);
         CreationClaim claim =
-            new CreationClaim(ClusterConfig.nodeName(config.thisNode()), port, tls)) {
+            new CreationClaim(
+                ClusterConfig.nodeName(config.thisNode()), port, tls, AllowedAccounts.of(config))) {
       return run(config, directory, calls, claim, progress);
     } catch (IOException e) {
       throw new CommandException(LocalFiles.reason(e), e);

@@ -6,8 +6,11 @@ import io.raftlessons.cluster.operator.NodeCalls;
 import io.raftlessons.cluster.operator.OperatorService;
 import io.raftlessons.cluster.operator.wire.Identity;
 import io.raftlessons.cluster.raft.SharedTransport;
+import io.raftlessons.cluster.security.AllowedAccounts;
 import io.raftlessons.cluster.security.ClusterTls;
+import io.raftlessons.cluster.security.NodePortGuard;
 import io.raftlessons.runtime.GrpcTransport;
+import io.raftlessons.runtime.GuardedGrpc;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -29,6 +32,7 @@ final class NodeNetwork {
   /**
    * Creates a network that drops all messages until {@link #start} is called.
    *
+   * @param accounts the accounts that the port serves; empty for all
    * @param together see {@link NodeProcess#NodeProcess}
    * @param open receives what must be closed
    */
@@ -36,6 +40,7 @@ final class NodeNetwork {
       ClusterConfig config,
       ClusterIdentity cluster,
       Optional<ClusterTls> tls,
+      Optional<AllowedAccounts> accounts,
       boolean together,
       Resources open)
       throws IOException {
@@ -48,7 +53,10 @@ final class NodeNetwork {
                 .setPartitions(cluster.partitions())
                 .build());
     NodeOptions options = new NodeOptions(config, cluster.fingerprint(), tls);
-    grpc = open.add(new GrpcTransport(options.transport(operators)));
+    grpc =
+        open.add(
+            GuardedGrpc.transport(
+                options.transport(operators), server -> NodePortGuard.protect(server, accounts)));
     addresses = new MemberAddresses(config, together, grpc);
     versions = new MemberVersions(ClusterConfig.nodeName(config.thisNode()), grpc);
     transport = new SharedTransport(grpc, addresses);

@@ -20,6 +20,7 @@ import io.raftlessons.cluster.page.ClusterPage;
 import io.raftlessons.cluster.page.Drills;
 import io.raftlessons.cluster.s3.S3SnapshotStore;
 import io.raftlessons.cluster.s3.SnapshotOwner;
+import io.raftlessons.cluster.security.AllowedAccounts;
 import io.raftlessons.cluster.security.ClusterTls;
 import io.raftlessons.cluster.security.ReachablePorts;
 import io.raftlessons.cluster.services.invoker.Discovery;
@@ -139,7 +140,7 @@ final class NodeProcess implements AutoCloseable {
       Disk disk = new GuardedDisk(files, () -> directoryCheck.get());
       DataDirectory data = open.add(DataDirectory.open(disk, "", cluster.fingerprint(), name));
       progress.begin("starting its threads");
-      network = new NodeNetwork(config, cluster, tls, together, open);
+      network = new NodeNetwork(config, cluster, tls, AllowedAccounts.of(config), together, open);
       host = startThreads(disk);
       archive = openArchive();
       serviceClient = open.add(new JettyServiceClient(options.serviceConnections()));

@@ -9,6 +9,8 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.raftlessons.cluster.operator.wire.OperatorGrpc;
+import io.raftlessons.cluster.security.AllowedAccounts;
+import io.raftlessons.cluster.security.NodePortGuard;
 import io.raftlessons.runtime.PeerTls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -37,6 +39,7 @@ public final class CreationClaim implements AutoCloseable {
   private final String id;
   private final InetSocketAddress address;
   private final Optional<PeerTls> tls;
+  private final Optional<AllowedAccounts> accounts;
 
   /** Listens at the node's port; null while the port is free. */
   private @Nullable Server server;
@@ -47,11 +50,17 @@ public final class CreationClaim implements AutoCloseable {
   /**
    * @param node the name of this node
    * @param address the address to which the node binds its port for other nodes
+   * @param accounts the accounts that the port serves; empty for all
    */
-  public CreationClaim(String node, InetSocketAddress address, Optional<PeerTls> tls) {
+  public CreationClaim(
+      String node,
+      InetSocketAddress address,
+      Optional<PeerTls> tls,
+      Optional<AllowedAccounts> accounts) {
     this.node = node;
     this.address = address;
     this.tls = tls;
+    this.accounts = accounts;
     id = node + "/" + UUID.randomUUID(); // Two machines may have the same name by mistake.
   }
 
@@ -96,6 +105,7 @@ public final class CreationClaim implements AutoCloseable {
             .maxConcurrentCallsPerConnection(MAX_CALLS_PER_CONNECTION)
             .fallbackHandlerRegistry(new Answers());
     tls.ifPresent(own -> builder.sslContext(own.server()));
+    NodePortGuard.protect(builder, accounts);
     server = builder.build().start();
   }
 

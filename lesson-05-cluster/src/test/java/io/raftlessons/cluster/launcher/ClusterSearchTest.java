@@ -92,7 +92,10 @@ class ClusterSearchTest {
 
   private static CreationClaim claim(int node, int port) {
     return new CreationClaim(
-        "node-" + node, new InetSocketAddress("127.0.0.1", port), Optional.empty());
+        "node-" + node,
+        new InetSocketAddress("127.0.0.1", port),
+        Optional.empty(),
+        Optional.empty());
   }
 
   private static ClusterSearch search(
