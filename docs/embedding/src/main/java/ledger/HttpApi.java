@@ -36,7 +36,7 @@ final class HttpApi implements HttpHandler {
   /** The timeout of a snapshot or a membership change, which both may copy the whole state. */
   private static final Duration CHANGE_TIMEOUT = Duration.ofHours(1);
 
-  /** The query that skips the {@link MajorityCheck}. */
+  /** The query that makes a change of the members even if it leaves no majority. */
   private static final String FORCE = "force=true";
 
   private static final String USAGE =
@@ -156,24 +156,20 @@ final class HttpApi implements HttpHandler {
   }
 
   private CompletableFuture<Answer> change(Change change, boolean force) {
-    // With this index, the change fails if another change outdates the check.
-    long checked = raft.getConfiguration().latestIndex();
-    Optional<String> problem = force ? Optional.empty() : MajorityCheck.problem(raft, change);
-    if (problem.isPresent()) {
-      return completedFuture(new Answer(409, problem.get()));
-    }
     try {
       if (change instanceof Change.AddVoter add) {
-        Join.run(raft, add.id(), add.address(), checked, CHANGE_TIMEOUT);
+        Join.run(raft, add, force, CHANGE_TIMEOUT);
+      } else if (force) {
+        raft.forceChange(change, 0, CHANGE_TIMEOUT).join();
       } else {
-        raft.removeServer(change.id(), checked, CHANGE_TIMEOUT).join();
+        raft.removeServer(change.id(), 0, CHANGE_TIMEOUT).join();
       }
       return completedFuture(new Answer(200, Outcome.DONE));
     } catch (CompletionException e) {
       if (e.getCause() instanceof MembershipException failure
-          && failure.reason() == Reason.CONFLICT
+          && failure.reason() == Reason.INVALID
           && failure.reached() == Reached.NOTHING) {
-        return change(change, force);
+        return completedFuture(new Answer(409, String.valueOf(failure.getMessage())));
       }
       throw e;
     }

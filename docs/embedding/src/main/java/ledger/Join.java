@@ -1,5 +1,6 @@
 package ledger;
 
+import io.raftlessons.membership.Change;
 import io.raftlessons.membership.Configurations;
 import io.raftlessons.membership.MemberStatus;
 import io.raftlessons.membership.MembershipEffect.Reached;
@@ -26,16 +27,22 @@ final class Join {
   /**
    * Waits until the server is a voter.
    *
-   * @param prevIndex the index that the configuration must have at the first call
+   * @param force whether to move a voter even if no majority answers afterwards
    * @throws CompletionException with the cause, as {@code join()} of a future does
    */
-  static void run(Raft raft, String id, String address, long prevIndex, Duration timeout) {
+  static void run(Raft raft, Change.AddVoter add, boolean force, Duration timeout) {
+    String id = add.id();
+    String address = add.address();
     boolean isNew = Configurations.find(raft.getConfiguration().latest(), id) == null;
     boolean answered = false;
     long start = System.nanoTime();
     while (true) {
       try {
-        raft.addVoter(id, address, answered ? 0 : prevIndex, ATTEMPT).join();
+        if (force) {
+          raft.forceChange(add, 0, ATTEMPT).join();
+        } else {
+          raft.addVoter(id, address, 0, ATTEMPT).join();
+        }
         return;
       } catch (CompletionException e) {
         if (!(e.getCause() instanceof MembershipException failure)

@@ -91,7 +91,9 @@ class HttpApiTest {
       assertThat(put("/members/s" + number, address(number))).isEqualTo("200 DONE\n");
     }
     resources.pop().close(); // the Raft server s3
-    assertThat(send("DELETE", "/members/s2", new byte[0])).startsWith("409").contains("from s3");
+    assertThat(send("DELETE", "/members/s2", new byte[0]))
+        .startsWith("409")
+        .contains("s3 does not answer");
     assertThat(put("/accounts/b", "1")).isEqualTo("200 DONE\n");
     assertThat(send("DELETE", "/members/s2?force=true", new byte[0])).contains("LOGGED");
   }

@@ -27,7 +27,7 @@ final class AddressProbe {
     this.hello = hello;
   }
 
-  /** Begins to connect, and returns the result that {@link Transport#identify} describes. */
+  /** Begins to connect, and returns the process that answers, which may be the caller itself. */
   CompletableFuture<Optional<PeerIdentity>> start(HostResolver resolver, Duration limit) {
     NetworkThread thread = layer.thread();
     thread.post(() -> thread.schedule(limit.toNanos(), () -> finish(Optional.empty())));
@@ -106,6 +106,8 @@ final class AddressProbe {
       // Only a process with the wanted id names its number in a refusal, or has the caller's id.
       if (process != 0 || end.isSameId(hello.from())) {
         finish(Optional.of(new PeerIdentity(process, 0)));
+      } else if (end.equals(StreamEnd.ownCall(hello.from()))) {
+        finish(Optional.of(new PeerIdentity(hello.process(), 0)));
       }
       close();
       if (attempts.isEmpty()) {

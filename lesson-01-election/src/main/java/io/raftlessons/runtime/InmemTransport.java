@@ -1,7 +1,9 @@
 package io.raftlessons.runtime;
 
 import io.raftlessons.wire.Envelope;
+import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +66,13 @@ public final class InmemTransport implements Transport {
   @Override
   public void handle(Consumer<Envelope> handler) {
     this.handler = handler;
+  }
+
+  /** {@inheritDoc} This transport ignores addresses, so any connected server answers. */
+  @Override
+  public CompletableFuture<Boolean> answersAt(String id, String address, Duration limit) {
+    InmemTransport peer = id.equals(localId) ? this : peers.get(id);
+    return CompletableFuture.completedFuture(peer != null && !peer.closed);
   }
 
   @Override

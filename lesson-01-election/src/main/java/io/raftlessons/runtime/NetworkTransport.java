@@ -280,7 +280,26 @@ public abstract class NetworkTransport implements Transport {
   @Override
   public CompletableFuture<Optional<PeerIdentity>> identify(
       String id, String address, Duration limit) {
+    return probe(id, Address.of(address), limit)
+        .thenApply(found -> found.filter(identity -> identity.process() != process));
+  }
+
+  /** {@inheritDoc} A label leaves a member at the address at which this transport reaches it. */
+  @Override
+  public CompletableFuture<Boolean> answersAt(String id, String address, Duration limit) {
     Optional<Address> target = Address.of(address);
+    if (target.isEmpty() && id.equals(options.localId())) {
+      return CompletableFuture.completedFuture(true);
+    }
+    return probe(id, target.or(() -> presentAddress(id)), limit).thenApply(Optional::isPresent);
+  }
+
+  private Optional<Address> presentAddress(String id) {
+    return Optional.ofNullable(addresses.peer(id)).map(peer -> peer.messages().address());
+  }
+
+  private CompletableFuture<Optional<PeerIdentity>> probe(
+      String id, Optional<Address> target, Duration limit) {
     if (target.isEmpty() || !started || closed) {
       return CompletableFuture.completedFuture(Optional.empty());
     }

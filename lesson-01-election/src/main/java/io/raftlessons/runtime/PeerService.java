@@ -281,7 +281,7 @@ final class PeerService {
     }
     if (hello.from().equals(options.localId())) {
       return hello.process() == process
-          ? StreamEnd.refused("server " + hello.from() + " has called itself")
+          ? StreamEnd.ownCall(hello.from())
           : StreamEnd.sameId(hello.from());
     }
     return null;

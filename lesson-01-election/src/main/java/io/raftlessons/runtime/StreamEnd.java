@@ -29,6 +29,11 @@ record StreamEnd(String code, String reason) {
     return "the id " + id + " already belongs to the server that was called";
   }
 
+  /** The receiver is the sender's own process. */
+  static StreamEnd ownCall(String id) {
+    return refused("server " + id + " has called itself");
+  }
+
   static StreamEnd overLimit(String reason) {
     return new StreamEnd("RESOURCE_EXHAUSTED", reason);
   }

@@ -79,6 +79,17 @@ public interface Transport extends AutoCloseable {
   }
 
   /**
+   * Finds out whether a member would answer if the configuration gave it this address. The member
+   * may be this server. A leader refuses to move a voter that its majority needs, unless the result
+   * is true.
+   *
+   * @param limit the longest time to wait for an answer
+   */
+  default CompletableFuture<Boolean> answersAt(String id, String address, Duration limit) {
+    return identify(id, address, limit).thenApply(Optional::isPresent);
+  }
+
+  /**
    * Returns why this transport cannot reach a server that a new configuration gives this address;
    * empty if it may reach the server. The raft loop logs the result as a warning, and a leader does
    * not move a member from an address without a problem to one with a problem. An exception counts

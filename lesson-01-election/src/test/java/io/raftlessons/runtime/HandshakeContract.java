@@ -238,6 +238,25 @@ abstract class HandshakeContract extends NetworkFixture {
   }
 
   @Test
+  void memberAndCallerAnswerOnlyAtTheirOwnAddresses() {
+    NetworkTransport a = start("a");
+    NetworkTransport b = start("b");
+    assertThat(a.answersAt("a", "localhost:" + a.port(), SOON).join()).isTrue();
+    assertThat(a.answersAt("b", b.advertisedAddress(), SOON).join()).isTrue();
+    assertThat(a.answersAt("a", b.advertisedAddress(), SOON).join()).isFalse();
+    assertThat(a.answersAt("b", a.advertisedAddress(), SOON).join()).isFalse();
+  }
+
+  @Test
+  void memberAnswersAtALabelOnlyIfItsRealAddressIsKnown() {
+    NetworkTransport a = start("a");
+    NetworkTransport b = start("b");
+    assertThat(a.answersAt("b", "server-b", SOON).join()).isFalse();
+    connect(a, "b", b);
+    assertThat(a.answersAt("b", "server-b", SOON).join()).isTrue();
+  }
+
+  @Test
   void identifyGivesUpAtItsLimit() throws IOException {
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
       NetworkTransport a = start(options("a").alive(SOON, SOON.multipliedBy(2)));

@@ -3,10 +3,12 @@ package io.raftlessons.membership;
 import io.raftlessons.runtime.Reasons;
 import io.raftlessons.runtime.Transport;
 import io.raftlessons.wire.Configuration;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,6 +33,17 @@ final class GuardedTransport {
       return Objects.requireNonNull(transport.addressProblem(id, address), "the result is null");
     } catch (Exception e) {
       return Optional.of("Transport.addressProblem failed for " + address + ": " + Reasons.of(e));
+    }
+  }
+
+  /** Calls {@link Transport#answersAt}. An exception fails the future. */
+  CompletableFuture<Boolean> answersAt(String id, String address, Duration limit) {
+    try {
+      return Objects.requireNonNull(transport.answersAt(id, address, limit), "the result is null");
+    } catch (Exception e) {
+      CompletableFuture<Boolean> failed = new CompletableFuture<>();
+      failed.completeExceptionally(e);
+      return failed;
     }
   }
 

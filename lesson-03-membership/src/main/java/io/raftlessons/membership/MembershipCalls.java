@@ -51,6 +51,7 @@ public final class MembershipCalls {
   private final OpenCalls<ServerFuture<@Nullable Void>> transfers;
   private final OpenCalls<ServerFuture<@Nullable Void>> bootstraps;
   private final LastTransfer lastTransfer;
+  private final MajorityGuard guard;
   private final Observers observers;
   private final RefusedMembers refused = new RefusedMembers();
   private final GuardedTransport transport;
@@ -69,6 +70,10 @@ public final class MembershipCalls {
     transfers = new OpenCalls<>(replica);
     bootstraps = new OpenCalls<>(replica);
     lastTransfer = new LastTransfer(replica, parts.membership());
+    var self =
+        new MajorityCheck.Leader(
+            replica.id(), replica.electionTimeoutNanos(), host.transport(), replica::barrier);
+    guard = new MajorityGuard(self, parts, replica, host.loop("raft"), this::members);
     configuration = ConfigurationStatus.of(parts.history());
     transport = new GuardedTransport(host.transport());
     host.transport().leadership(() -> replica.status().role() == Role.LEADER);
@@ -80,19 +85,24 @@ public final class MembershipCalls {
     }
     observers = new Observers(host.observerCallbacks(), configuration.latest());
     replica.on(ConfigurationChanged.class, this::configurationChanged);
-    replica.on(
-        ChangeDone.class,
-        done -> {
-          ChangeResult result = new ChangeResult(done.index(), done.configuration(), done.logged());
-          changes.end(done.requestId(), call -> call.succeed(result));
-        });
-    replica.on(
-        ChangeFailed.class,
-        failed -> changes.fail(failed.requestId(), MembershipException.of(failed, unreachable())));
+    replica.on(ChangeDone.class, this::changeDone);
+    replica.on(ChangeFailed.class, this::changeFailed);
     replica.on(TransferDone.class, this::transferDone);
     replica.on(TransferFailed.class, this::transferFailed);
     observers.observe(replica);
     refused.observe(replica, refusal);
+  }
+
+  private void changeDone(ChangeDone done) {
+    guard.answered(done.requestId());
+    ChangeResult result = new ChangeResult(done.index(), done.configuration(), done.logged());
+    changes.end(done.requestId(), call -> call.succeed(result));
+  }
+
+  private void changeFailed(ChangeFailed failed) {
+    if (!guard.retries(failed)) {
+      changes.fail(failed.requestId(), MembershipException.of(failed, unreachable()));
+    }
   }
 
   private void transferDone(TransferDone done) {
@@ -199,8 +209,23 @@ public final class MembershipCalls {
     return change(new Change.RemoveServer(id), prevIndex, timeout);
   }
 
-  private CompletableFuture<ChangeResult> change(Change change, long prevIndex, Duration timeout) {
-    Objects.requireNonNull(timeout, "timeout"); // here, so that the caller gets the exception
+  /** Makes a change like {@link #change}, unless the {@link MajorityGuard} refuses it. */
+  public CompletableFuture<ChangeResult> guardedChange(
+      Change change, long prevIndex, Duration timeout) {
+    Objects.requireNonNull(change.id(), "id"); // here, so that the caller gets the exception
+    Objects.requireNonNull(timeout, "timeout");
+    return changes.make(
+        new ServerFuture<>(replica),
+        (step, id) -> {
+          long deadline = OpenCalls.deadline(step.now(), timeout);
+          guard.ask(step, new MajorityGuard.Request(id, change, prevIndex, deadline));
+        });
+  }
+
+  /** Makes a change, even if no majority of the new voters answers. */
+  public CompletableFuture<ChangeResult> change(Change change, long prevIndex, Duration timeout) {
+    Objects.requireNonNull(change.id(), "id"); // here, so that the caller gets the exception
+    Objects.requireNonNull(timeout, "timeout");
     return changes.make(
         new ServerFuture<>(replica),
         (step, id) ->

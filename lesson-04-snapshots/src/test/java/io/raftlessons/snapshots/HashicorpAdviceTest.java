@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.raftlessons.core.RaftConfig;
 import io.raftlessons.core.Role;
+import io.raftlessons.membership.Change;
 import io.raftlessons.membership.Configurations;
 import io.raftlessons.membership.Observation;
 import io.raftlessons.membership.Observation.PeerObservation;
@@ -68,7 +69,7 @@ class HashicorpAdviceTest {
     List<Observation> seen = new ArrayList<>();
     leader.registerObserver(seen::add);
     group.cutOff.add(leader.id());
-    var removal = leader.removeServer(group.follower(), 0, TIMEOUT);
+    var removal = leader.forceChange(new Change.RemoveServer(group.follower()), 0, TIMEOUT);
     group.run(2_000);
     assertThat(removal).isCompletedExceptionally();
     assertThat(seen).hasAtLeastOneElementOfType(PeerObservation.class);

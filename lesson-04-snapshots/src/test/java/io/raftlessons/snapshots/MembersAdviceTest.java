@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.raftlessons.membership.Change;
 import io.raftlessons.membership.Configurations;
-import io.raftlessons.membership.MemberStatus;
 import io.raftlessons.membership.MembershipEffect.Reached;
 import io.raftlessons.membership.MembershipEffect.Reason;
 import io.raftlessons.membership.MembershipException;
@@ -40,7 +40,7 @@ class MembersAdviceTest {
     Server known = Configurations.find(leader.getConfiguration().latest(), id);
     boolean votes = known != null && known.getSuffrage() == Server.Suffrage.VOTER;
     if (votes && !known.getAddress().equals(address)) {
-      // addVoter would move this voter to the address, even if no server answers there.
+      // addVoter could move this voter to the address, even if no server answers there.
       throw new IllegalArgumentException(id + " is a voter at " + known.getAddress());
     }
     try {
@@ -54,20 +54,6 @@ class MembersAdviceTest {
       }
       throw e;
     }
-  }
-
-  private static boolean hasMajorityWithout(Raft leader, String id, long barrierIndex) {
-    if (Configurations.find(leader.getConfiguration().latest(), id) == null) {
-      // removeServer would succeed for a mistyped id, and you would then close a voter.
-      throw new IllegalArgumentException(id + " is no member");
-    }
-    List<MemberStatus> voters =
-        leader.members().join().stream()
-            .filter(member -> member.server().getSuffrage() == Server.Suffrage.VOTER)
-            .filter(member -> !member.server().getId().equals(id))
-            .toList();
-    long running = voters.stream().filter(member -> member.matchIndex() >= barrierIndex).count();
-    return running > voters.size() / 2;
   }
 
   private List<String> members() {
@@ -100,28 +86,43 @@ class MembersAdviceTest {
   }
 
   @Test
-  void checkAllowsOnlyTheRemovalOfTheDeadServer() throws IOException {
-    group.create("s1", "s2", "s3");
-    group.stop("s3");
-    Raft leader = group.leader();
-    String live = leader.id().equals("s1") ? "s2" : "s1";
-    long barrier = leader.barrier().join().index();
-
-    await().atMost(TcpGroup.SOON).until(() -> hasMajorityWithout(leader, "s3", barrier));
-    assertThat(hasMajorityWithout(leader, live, barrier)).isFalse();
-
-    leader.removeServer("s3", 0, TcpGroup.SOON).join();
-    group.write(1);
-  }
-
-  @Test
-  void removalOfLiveServerBesideDeadOneStopsTheGroupUntilTheDeadOneReturns() throws IOException {
+  void onlyTheDeadServerCanBeRemovedOrMovedToAWrongPort() throws IOException {
     group.create("s1", "s2", "s3");
     group.stop("s3");
     Raft leader = group.leader();
     String live = leader.id().equals("s1") ? "s2" : "s1";
 
     assertThatThrownBy(leader.removeServer(live, 0, Duration.ZERO)::join)
+        .hasMessageContaining("s3 does not answer");
+    for (String id : List.of(live, leader.id())) {
+      assertThatThrownBy(leader.addVoter(id, group.address("nobody"), 0, SHORT)::join)
+          .hasMessageContaining(id + " does not answer at " + group.address("nobody"));
+    }
+
+    assertThat(leader.removeServer("s3", 0, TcpGroup.SOON).join().logged()).isTrue();
+    group.write(1);
+  }
+
+  @Test
+  void bothVotersOfAGroupMoveToAddressesAtWhichTheyAnswer() throws IOException {
+    group.create("s1", "s2");
+
+    for (String id : List.of("s1", "s2")) {
+      String otherName = group.address(id).replace("127.0.0.1", "localhost");
+      assertThat(group.leader().addVoter(id, otherName, 0, TcpGroup.SOON).join().logged()).isTrue();
+    }
+    group.write(1);
+  }
+
+  @Test
+  void forcedRemovalOfLiveServerBesideDeadOneStopsTheGroupUntilTheDeadOneReturns()
+      throws IOException {
+    group.create("s1", "s2", "s3");
+    group.stop("s3");
+    Raft leader = group.leader();
+    String live = leader.id().equals("s1") ? "s2" : "s1";
+
+    assertThatThrownBy(leader.forceChange(new Change.RemoveServer(live), 0, Duration.ZERO)::join)
         .hasMessageContaining("leadership was lost");
 
     group.start("s3");
@@ -129,14 +130,13 @@ class MembersAdviceTest {
   }
 
   @Test
-  void mistypedIdNeitherMovesAVoterNorPassesTheCheck() throws IOException {
+  void mistypedIdNeitherMovesAVoterNorLogsARemoval() throws IOException {
     group.create("s1", "s2");
     Raft leader = group.leader();
 
     assertThatThrownBy(() -> join(leader, "s2", group.address("s3"), SHORT))
         .hasMessage("s2 is a voter at " + group.address("s2"));
-    assertThatThrownBy(() -> hasMajorityWithout(leader, "S2", 0)).hasMessage("S2 is no member");
-    leader.removeServer("S2", 0, TcpGroup.SOON).join();
+    assertThat(leader.removeServer("S2", 0, TcpGroup.SOON).join().logged()).isFalse();
     assertThat(members()).containsExactly("s1", "s2");
   }
 
@@ -150,11 +150,11 @@ class MembersAdviceTest {
         CompletableFuture.runAsync(
             () -> join(leader, "s3", address, Duration.ZERO), Thread.ofPlatform().daemon()::start);
     await().atMost(TcpGroup.SOON).until(() -> members().contains("s3"));
-    long barrier = leader.barrier().join().index();
+    leader.barrier().join();
     group.stop(other);
 
     assertThatThrownBy(joining::join).hasMessageContainingAll("leadership was lost", "NONVOTER");
-    assertThatThrownBy(() -> hasMajorityWithout(leader, other, barrier))
+    assertThatThrownBy(leader.removeServer(other, 0, SHORT)::join)
         .hasCauseInstanceOf(RaftException.NotLeader.class);
   }
 }

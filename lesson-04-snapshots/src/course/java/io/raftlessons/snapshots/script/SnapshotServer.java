@@ -6,6 +6,7 @@ import io.raftlessons.core.Effects;
 import io.raftlessons.core.RaftConfig;
 import io.raftlessons.core.RaftCore;
 import io.raftlessons.core.StepObserver;
+import io.raftlessons.membership.Change;
 import io.raftlessons.membership.ChangeResult;
 import io.raftlessons.membership.Configurations;
 import io.raftlessons.membership.script.GroupServer;
@@ -116,7 +117,7 @@ final class SnapshotServer extends GroupServer {
 
   @Override
   protected CompletableFuture<ChangeResult> askToRemove(String id) {
-    return running().removeServer(id, 0, Duration.ZERO);
+    return running().forceChange(new Change.RemoveServer(id), 0, Duration.ZERO);
   }
 
   @Override

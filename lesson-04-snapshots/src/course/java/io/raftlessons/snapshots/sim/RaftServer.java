@@ -1,5 +1,6 @@
 package io.raftlessons.snapshots.sim;
 
+import io.raftlessons.membership.Change;
 import io.raftlessons.membership.ChangeResult;
 import io.raftlessons.membership.ConfigurationStatus;
 import io.raftlessons.membership.ReadLevel;
@@ -13,7 +14,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects simulated clients and operators with a server of this lesson.
+ * Connects simulated clients and operators with a server of this lesson. Changes of the members are
+ * forced, because the protocol must also be safe for those that leave no majority.
  *
  * @param level the consistency of the clients' reads
  */
@@ -51,23 +53,23 @@ record RaftServer(Raft raft, ReadLevel level) implements SimMember {
   @Override
   public CompletableFuture<ChangeResult> addVoter(
       String id, String address, long prevIndex, Duration timeout) {
-    return raft.addVoter(id, address, prevIndex, timeout);
+    return raft.forceChange(new Change.AddVoter(id, address), prevIndex, timeout);
   }
 
   @Override
   public CompletableFuture<ChangeResult> addNonvoter(
       String id, String address, long prevIndex, Duration timeout) {
-    return raft.addNonvoter(id, address, prevIndex, timeout);
+    return raft.forceChange(new Change.AddNonvoter(id, address), prevIndex, timeout);
   }
 
   @Override
   public CompletableFuture<ChangeResult> demoteVoter(String id, long prevIndex, Duration timeout) {
-    return raft.demoteVoter(id, prevIndex, timeout);
+    return raft.forceChange(new Change.DemoteVoter(id), prevIndex, timeout);
   }
 
   @Override
   public CompletableFuture<ChangeResult> removeServer(String id, long prevIndex, Duration timeout) {
-    return raft.removeServer(id, prevIndex, timeout);
+    return raft.forceChange(new Change.RemoveServer(id), prevIndex, timeout);
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.raftlessons.cluster.node;
 import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.Settings.Listener;
 import io.raftlessons.core.Role;
+import io.raftlessons.membership.Change;
 import io.raftlessons.membership.ChangeResult;
 import io.raftlessons.membership.ConfigurationStatus;
 import io.raftlessons.runtime.EventLoop;
@@ -55,9 +56,12 @@ record MemberMoves(ClusterConfig config, Raft raft, EventLoop loop, Predicate<St
   private CompletableFuture<ChangeResult> change(Server member, long index) {
     String id = member.getId();
     String address = address(member);
-    return (member.getSuffrage() == Server.Suffrage.VOTER
-            ? raft.addVoter(id, address, index, TIMEOUT)
-            : raft.addNonvoter(id, address, index, TIMEOUT))
+    Change move =
+        member.getSuffrage() == Server.Suffrage.VOTER
+            ? new Change.AddVoter(id, address)
+            : new Change.AddNonvoter(id, address);
+    // The nodes already use the addresses of the settings, so the move costs no connection.
+    return raft.forceChange(move, index, TIMEOUT)
         .whenComplete(
             (done, failure) -> {
               if (failure == null) {

@@ -268,7 +268,7 @@ final class NodeProcess implements AutoCloseable {
     network.operators.guardChangesWith(
         new ChangeGuard(
             builder.raft(),
-            host.loop("raft"),
+            host,
             config.get(Settings.ELECTION_TIMEOUT),
             config.get(Settings.DEFAULT_REPLICATION),
             started.partitions()::status));

@@ -2,18 +2,19 @@ package io.raftlessons.cluster.operator;
 
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
-import com.google.common.collect.Sets;
 import io.raftlessons.cluster.group.CallException;
 import io.raftlessons.cluster.partition.PartitionStatus;
 import io.raftlessons.membership.Change;
 import io.raftlessons.membership.ChangeResult;
 import io.raftlessons.membership.ConfigurationStatus;
 import io.raftlessons.membership.Configurations;
+import io.raftlessons.membership.MajorityCheck;
 import io.raftlessons.membership.MemberStatus;
 import io.raftlessons.membership.MembershipEffect.Reached;
 import io.raftlessons.membership.MembershipEffect.Reason;
 import io.raftlessons.membership.MembershipException;
 import io.raftlessons.runtime.EventLoop;
+import io.raftlessons.runtime.Host;
 import io.raftlessons.snapshots.Raft;
 import io.raftlessons.wire.Configuration;
 import io.raftlessons.wire.Server;
@@ -27,52 +28,37 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Lets the leader make only those changes of the membership that satisfy the {@link QuorumRule}.
- * Raft uses a configuration before its commit, so no later change could undo a change that leaves
- * no majority. Thread-safe.
- *
- * <p>A member counts as reachable when it has stored an entry that is newer than the request. The
- * time of the last contact would not do: it is also recent if the member has just crashed, if its
- * disk hangs, or if the leader is new.
+ * Lets the leader make only those changes of the membership after which the reachable nodes are a
+ * majority and satisfy the {@link QuorumRule}. The library's {@link MajorityCheck} finds out which
+ * nodes are reachable. Thread-safe.
  */
 public final class ChangeGuard {
-  /** Time between two looks at the members. */
-  private static final long POLL_NANOS = Duration.ofMillis(20).toNanos();
-
-  /** Time for a restarted node to connect, which does not depend on the election timeout. */
-  private static final Duration CONNECT_TIME = Duration.ofSeconds(2);
-
   private final Raft raft;
   private final EventLoop loop;
+  private final MajorityCheck.Leader self;
   private final int minCopies;
   private final Supplier<List<PartitionStatus>> partitions;
 
-  /** Time without an answer after which a check stops waiting for a member. */
-  private final long downAfterNanos;
-
   /**
+   * @param host the host of {@code raft}
    * @param minCopies the setting {@code default-replication}
    * @param partitions returns the state of the partitions on this node, without blocking
    */
   public ChangeGuard(
       Raft raft,
-      EventLoop loop,
+      Host host,
       Duration electionTimeout,
       int minCopies,
       Supplier<List<PartitionStatus>> partitions) {
     this.raft = raft;
-    this.loop = loop;
+    loop = host.loop("raft");
+    self =
+        new MajorityCheck.Leader(
+            raft.id(), electionTimeout.toNanos(), host.transport(), raft::barrier);
     this.minCopies = minCopies;
     this.partitions = partitions;
-    downAfterNanos = CONNECT_TIME.plus(electionTimeout).toNanos();
-  }
-
-  /** Asks Raft for a change. */
-  interface Submission {
-    CompletableFuture<ChangeResult> submit(long prevIndex, Duration timeout);
   }
 
   /** Returns the state of the partitions on this node. */
@@ -84,15 +70,14 @@ public final class ChangeGuard {
    * Submits a change if it passes {@link #check}. Checks again if another change comes in between,
    * because two changes that are harmless alone may not be harmless together.
    */
-  CompletableFuture<ChangeResult> make(
-      Change change, long prevIndex, Duration timeout, Submission submission) {
+  CompletableFuture<ChangeResult> make(Change change, long prevIndex, Duration timeout) {
     long deadline = loop.now() + timeout.toNanos();
     return check(change, prevIndex, timeout)
-        .thenCompose(checked -> submission.submit(checked, until(deadline)))
+        .thenCompose(checked -> raft.forceChange(change, checked, until(deadline)))
         .exceptionallyCompose(
             failure ->
                 prevIndex == 0 && isConflict(failure) && loop.now() < deadline
-                    ? make(change, 0, until(deadline), submission)
+                    ? make(change, 0, until(deadline))
                     : failedFuture(failure));
   }
 
@@ -141,12 +126,13 @@ public final class ChangeGuard {
   }
 
   private boolean isSilentVoter(MemberStatus member) {
-    return QuorumRule.votes(member.server()) && member.lastContactNanos() >= downAfterNanos;
+    return member.server().getSuffrage() == Server.Suffrage.VOTER
+        && member.lastContactNanos() >= self.downAfterNanos();
   }
 
   /** Returns a positive duration, because Raft would wait forever with a timeout of 0. */
   private Duration until(long deadline) {
-    return Duration.ofNanos(Math.max(POLL_NANOS, deadline - loop.now()));
+    return Duration.ofNanos(Math.max(MajorityCheck.POLL_NANOS, deadline - loop.now()));
   }
 
   private static boolean isConflict(Throwable failure) {
@@ -172,18 +158,16 @@ public final class ChangeGuard {
   private final class Check {
     private final CompletableFuture<Long> result = new CompletableFuture<>();
     private final long startedAt = loop.now();
-    private final long lastOldIndex = raft.indexes().lastLogIndex();
     private final Change change;
     private final long prevIndex;
     private final Duration timeout;
-
-    /** The entry that the members must store; null until the check needs another member. */
-    private @Nullable CompletableFuture<?> probe;
+    private final MajorityCheck majority;
 
     Check(Change change, long prevIndex, Duration timeout) {
       this.change = change;
       this.prevIndex = prevIndex;
       this.timeout = timeout;
+      majority = new MajorityCheck(self, change, raft.indexes().lastLogIndex(), startedAt);
     }
 
     void poll() {
@@ -196,7 +180,7 @@ public final class ChangeGuard {
                 } else if (index.isPresent()) {
                   result.complete(index.get());
                 } else {
-                  loop.schedule(POLL_NANOS, this::poll);
+                  loop.schedule(MajorityCheck.POLL_NANOS, this::poll);
                 }
               });
     }
@@ -207,47 +191,30 @@ public final class ChangeGuard {
       if (prevIndex != 0 && prevIndex != now.latestIndex()) {
         return Optional.of(prevIndex); // Raft refuses the change, and names both indexes.
       }
-      long waited = loop.now() - startedAt;
-      Set<String> all = names(members, one -> true);
-      Set<String> down =
-          names(members, one -> Math.min(waited, one.lastContactNanos()) >= downAfterNanos);
-      Set<String> reachable = names(members, one -> one.matchIndex() > lastOldIndex);
-      reachable.add(raft.id());
-      reachable.removeAll(down);
-
+      MajorityCheck.Poll poll = majority.poll(loop.now(), now.latest(), members);
       QuorumRule rule = new QuorumRule(now.latest(), change, minCopies);
       Optional<String> problem =
-          rule.missingVoters(reachable).or(() -> rule.missingCopies(reachable, partitions.get()));
+          poll.rule()
+              .missingVoters(poll.reachable())
+              .or(() -> rule.missingCopies(poll.reachable(), partitions.get()));
       if (problem.isEmpty()) {
         return Optional.of(now.latestIndex());
       }
-      // A slow member gets the whole timeout. So does a promoted node, which may still be starting.
-      boolean isHopeless =
-          waited >= downAfterNanos
-              && !rule.isPromotion()
-              && rule.missingVoters(Sets.difference(all, down)).isPresent();
-      if (isHopeless || waited >= timeout.toNanos()) {
-        throw refusal(rule, problem.get(), Sets.difference(all, reachable), down);
+      if (poll.isHopeless() || loop.now() - startedAt >= timeout.toNanos()) {
+        throw refusal(rule, problem.get(), poll);
       }
-      // A leader refuses entries while it is overloaded, or while it transfers its leadership.
-      if (probe == null || probe.isCompletedExceptionally()) {
-        probe = raft.barrier();
-      }
+      majority.probe();
       return Optional.empty();
     }
 
-    private OperatorException refusal(
-        QuorumRule rule, String problem, Set<String> missing, Set<String> down) {
+    private OperatorException refusal(QuorumRule rule, String problem, MajorityCheck.Poll poll) {
       StringBuilder why = new StringBuilder(problem).append(". ");
       rule.copiedNameHint().ifPresent(hint -> why.append(hint).append(". "));
-      for (String node : missing) {
-        why.append(node)
-            .append(down.contains(node) ? " does not answer. " : " has not caught up in time. ");
-      }
+      why.append(poll.explanation());
       why.append(
-          missing.isEmpty()
+          poll.missing().isEmpty()
               ? "First add another node, and wait until 'cluster doctor' finds no problem"
-              : "First bring back or remove " + String.join(", ", missing));
+              : "First bring back or remove " + String.join(", ", poll.missing().keySet()));
       return OperatorException.wouldStopCluster(change, why.toString());
     }
   }

@@ -49,7 +49,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -203,40 +202,24 @@ public final class OperatorService extends OperatorGrpc.OperatorImplBase {
     return list.build();
   }
 
-  /** Adds a server as a voter or as a nonvoter. */
-  private interface Addition {
-    CompletableFuture<ChangeResult> make(
-        Raft raft, String id, String address, long prevIndex, Duration timeout);
-  }
-
   @Override
   public void addVoter(AddServerRequest request, StreamObserver<Answer> caller) {
-    add(request, caller, Change.AddVoter::new, Raft::addVoter);
+    add(request, caller, new Change.AddVoter(request.getId(), request.getAddress()));
   }
 
   @Override
   public void addNonvoter(AddServerRequest request, StreamObserver<Answer> caller) {
-    add(request, caller, Change.AddNonvoter::new, Raft::addNonvoter);
+    add(request, caller, new Change.AddNonvoter(request.getId(), request.getAddress()));
   }
 
-  private void add(
-      AddServerRequest request,
-      StreamObserver<Answer> caller,
-      BiFunction<String, String, Change> kind,
-      Addition addition) {
-    String id = request.getId();
+  private void add(AddServerRequest request, StreamObserver<Answer> caller, Change change) {
+    Duration timeout = timeout(request.getTimeoutMillis());
     answer(
         request.getCluster(),
         caller,
         raft -> {
-          requireUsable(id, request.getAddress());
-          Duration timeout = timeout(request.getTimeoutMillis());
-          return make(
-              kind.apply(id, request.getAddress()),
-              request.getPrevIndex(),
-              timeout,
-              request.getForce(),
-              (index, left) -> addition.make(raft, id, request.getAddress(), index, left));
+          requireUsable(request.getId(), request.getAddress());
+          return make(raft, change, request.getPrevIndex(), timeout, request.getForce());
         });
   }
 
@@ -254,49 +237,30 @@ public final class OperatorService extends OperatorGrpc.OperatorImplBase {
     Address.parse(address);
   }
 
-  /** Demotes or removes a server. */
-  private interface Departure {
-    CompletableFuture<ChangeResult> make(Raft raft, String id, long prevIndex, Duration timeout);
-  }
-
   @Override
   public void demoteVoter(ChangeServerRequest request, StreamObserver<Answer> caller) {
-    depart(request, caller, new Change.DemoteVoter(request.getId()), Raft::demoteVoter);
+    depart(request, caller, new Change.DemoteVoter(request.getId()));
   }
 
   @Override
   public void removeServer(ChangeServerRequest request, StreamObserver<Answer> caller) {
-    depart(request, caller, new Change.RemoveServer(request.getId()), Raft::removeServer);
+    depart(request, caller, new Change.RemoveServer(request.getId()));
   }
 
-  private void depart(
-      ChangeServerRequest request,
-      StreamObserver<Answer> caller,
-      Change change,
-      Departure departure) {
+  private void depart(ChangeServerRequest request, StreamObserver<Answer> caller, Change change) {
     Duration timeout = timeout(request.getTimeoutMillis());
     answer(
         request.getCluster(),
         caller,
-        raft ->
-            make(
-                change,
-                request.getPrevIndex(),
-                timeout,
-                request.getForce(),
-                (index, left) -> departure.make(raft, change.id(), index, left)));
+        raft -> make(raft, change, request.getPrevIndex(), timeout, request.getForce()));
   }
 
   private CompletableFuture<Answer> make(
-      Change change,
-      long prevIndex,
-      Duration timeout,
-      boolean force,
-      ChangeGuard.Submission submission) {
+      Raft raft, Change change, long prevIndex, Duration timeout, boolean force) {
     Supplier<CompletableFuture<ChangeResult>> make =
         force
-            ? () -> submission.submit(prevIndex, timeout)
-            : () -> guard().make(change, prevIndex, timeout, submission);
+            ? () -> raft.forceChange(change, prevIndex, timeout)
+            : () -> guard().make(change, prevIndex, timeout);
     return guard().withWarning(change, make).thenApply(outcome -> changed(change.id(), outcome));
   }
 

@@ -164,6 +164,11 @@ public final class SharedTransport implements Transport {
   }
 
   @Override
+  public CompletableFuture<Boolean> answersAt(String id, String address, Duration limit) {
+    return transport.answersAt(id, address, limit);
+  }
+
+  @Override
   public SortedMap<String, String> unreachable() {
     return transport.unreachable();
   }

@@ -22,6 +22,7 @@ import io.raftlessons.membership.MembershipNode;
 import io.raftlessons.replication.InmemLogStore;
 import io.raftlessons.replication.keyvalue.KeyValueMachine;
 import io.raftlessons.runtime.InmemStableStore;
+import io.raftlessons.runtime.PeerIdentity;
 import io.raftlessons.snapshots.InmemSnapshotStore;
 import io.raftlessons.snapshots.Raft;
 import io.raftlessons.snapshots.SnapshotConfig;
@@ -125,10 +126,20 @@ class ChangeGuardTest {
     dead.add("node-3");
     assertRefused(
         add(2, "typo:1"),
-        "if the new address is wrong",
+        "node-2 does not answer at typo:1",
         "node-2 is already a member at another address",
         "node-3 does not answer");
     assertMade(add(3, "elsewhere:1"));
+  }
+
+  @Test
+  void voterThatTheMajorityNeedsMovesToAnAddressAtWhichItAnswers() throws IOException {
+    start(3, 1);
+    partitions = partitionOn("node-1", "node-2", "node-3");
+    dead.add("node-3");
+    var node2 = CompletableFuture.completedFuture(Optional.of(new PeerIdentity(2, 0)));
+    hosts.get("node-1").identities = _ -> node2;
+    assertMade(add(2, "other-name:1"));
   }
 
   @Test
@@ -294,11 +305,7 @@ class ChangeGuardTest {
     service.serve(leader, Optional.empty());
     service.guardChangesWith(
         new ChangeGuard(
-            leader,
-            hosts.get("node-1").raft(),
-            Duration.ofMillis(300),
-            minCopies,
-            () -> partitions));
+            leader, hosts.get("node-1"), Duration.ofMillis(300), minCopies, () -> partitions));
   }
 
   private void run(int millis) {

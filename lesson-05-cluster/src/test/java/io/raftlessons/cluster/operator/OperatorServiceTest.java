@@ -79,8 +79,7 @@ class OperatorServiceTest {
             new InmemSnapshotStore(() -> 1, 2),
             host);
     service.serve(node, Optional.empty());
-    service.guardChangesWith(
-        new ChangeGuard(node, host.raft(), Duration.ofMillis(300), 1, List::of));
+    service.guardChangesWith(new ChangeGuard(node, host, Duration.ofMillis(300), 1, List::of));
     host.advance(1_000);
     host.settle();
   }
