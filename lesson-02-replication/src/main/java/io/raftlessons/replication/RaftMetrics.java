@@ -24,8 +24,8 @@ import java.util.TreeMap;
  * @param lastContact how long ago this server led or heard from a leader. Zero on the leader, and
  *     the time since the start while {@code hasHadLeader} is false
  * @param pendingSync how long the running sync of the log or the vote has taken; zero without one
- * @param machineCall how long the running call of the state machine or the running query has taken;
- *     zero without one
+ * @param machineCall how long the running call of the state machine or the running query has taken,
+ *     or the write of a view for which the machine stands still; zero without one
  * @param elections the number of elections in which this server was a candidate
  * @param failedCommands the number of calls of {@code submit}, {@code apply} and {@code applyLog}
  *     on this server whose futures have failed. A cancelled future does not count

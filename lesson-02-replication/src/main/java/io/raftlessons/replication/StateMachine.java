@@ -28,7 +28,8 @@ import java.util.List;
  * <p>An <em>exception</em> below means everything that a call can throw: also an {@link Error}, and
  * a checked exception of Kotlin or Lombok. If a call of {@code apply}, {@code snapshot} or a query
  * has not returned after three seconds, the server logs its stack, and continues to wait. The same
- * holds for a view for which the machine stands still.
+ * holds for a view for which the machine stands still. After ten seconds, a leader of lesson 4
+ * transfers its leadership to a voter that has applied more.
  */
 public interface StateMachine {
   /**

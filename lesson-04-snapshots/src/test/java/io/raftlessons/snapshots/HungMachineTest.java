@@ -153,14 +153,51 @@ class HungMachineTest {
         });
   }
 
+  /** Restarts the second server with another state machine, and makes it the leader. */
+  private Raft leadWith(StateMachine machine) throws IOException {
+    group.kill(second);
+    Raft restarted = group.start(second, machine);
+    group.run(1_000);
+    group.await(leader.leadershipTransferToServer(second));
+    group.run(100);
+    group.write(1, 1);
+    return restarted;
+  }
+
+  /** Lets a leader take a view and commit a command, but keeps the view from being written. */
+  private void stallSnapshot(Raft writer) {
+    writer.snapshot();
+    group.host(writer.id()).loop("snapshot").run();
+    group.busyStores.add(writer.id());
+    group.run(10);
+    writer.apply(COMMAND);
+    group.run(10_200);
+  }
+
+  @Test
+  void viewForWhichTheMachineStandsStillIsAHang() throws IOException {
+    Raft writer = leadWith(new PlainMachine(() -> {}));
+
+    stallSnapshot(writer);
+
+    assertThat(group.leader()).isNotSameAs(writer);
+    assertThat(writer.metrics().machineCall()).isGreaterThan(Duration.ofSeconds(10));
+  }
+
+  @Test
+  void frozenViewIsNoHang() {
+    stallSnapshot(leader);
+
+    assertThat(group.leader()).isSameAs(leader);
+    assertThat(leader.latestSnapshot()).isEmpty();
+  }
+
   @Test
   void longRestoreIsNoHang() throws IOException {
     CompletableFuture<Role> roleAfterRestore = new CompletableFuture<>();
-    group.kill(second);
     Raft restoring =
-        group.start(
-            second,
-            new RestoreHook(
+        leadWith(
+            new PlainMachine(
                 () -> {
                   group.slowMachines.add(second);
                   group.raft(second).apply(COMMAND);
@@ -168,10 +205,6 @@ class HungMachineTest {
                   group.slowMachines.remove(second);
                   roleAfterRestore.complete(group.raft(second).state());
                 }));
-    group.run(1_000);
-    group.await(leader.leadershipTransferToServer(second));
-    group.run(100);
-    group.write(1, 1);
     try (SnapshotSource backup =
         group.await(restoring.openSnapshot(group.await(restoring.snapshot()).getId()))) {
       group.await(restoring.restore(backup.meta(), backup.stream(), Duration.ZERO));
@@ -180,9 +213,9 @@ class HungMachineTest {
     assertThat(group.await(roleAfterRestore)).isEqualTo(Role.LEADER);
   }
 
-  /** A state machine that runs a task in each restore. */
-  private record RestoreHook(ManualCluster.Lines lines, Runnable task) implements StateMachine {
-    RestoreHook(Runnable task) {
+  /** A state machine whose views are not frozen, and that runs a task in each restore. */
+  private record PlainMachine(ManualCluster.Lines lines, Runnable task) implements StateMachine {
+    PlainMachine(Runnable task) {
       this(new ManualCluster.Lines(), task);
     }
 
@@ -193,7 +226,7 @@ class HungMachineTest {
 
     @Override
     public Snapshot snapshot() {
-      return lines.snapshot();
+      return lines.snapshot()::writeTo;
     }
 
     @Override
