@@ -64,7 +64,7 @@ public final class AdminServer implements AutoCloseable {
   private static final long IDLE_MILLIS = TimeUnit.SECONDS.toMillis(30);
 
   /** The longest head and the longest body of a request. Either may contain a large token. */
-  private static final int MAX_REQUEST_BYTES = 16 << 10;
+  static final int MAX_REQUEST_BYTES = 16 << 10;
 
   private static final Logger log = LoggerFactory.getLogger(AdminServer.class);
   private static final JsonMapper JSON = AdminJson.MAPPER;

@@ -119,6 +119,7 @@ public final class Diagnosis {
    */
   private void checkReplication(Predicate<String> mustAnswer) {
     checkNodes(mustAnswer);
+    checkWaitingNodes();
     checkListeningNodes();
     checkQuorum();
     checkFollowers();
@@ -164,7 +165,7 @@ public final class Diagnosis {
           name, String.join(", ", answers.keySet()), name.replace("node-", ""));
     }
     for (String url : status.unknown()) {
-      if (!mustAnswer.test(url) || listens(url)) {
+      if (!mustAnswer.test(url) || listens(url) || waits(url)) {
         continue;
       }
       add(
@@ -176,7 +177,8 @@ public final class Diagnosis {
       if (!mustAnswer.test(name)
           || answers.containsKey(name)
           || status.foreign().contains(name)
-          || listens(name)) {
+          || listens(name)
+          || waits(name)) {
         continue;
       }
       String number = name.replace("node-", "");
@@ -201,6 +203,22 @@ public final class Diagnosis {
   private boolean listens(String node) {
     RequestFailure failure = failures.get(node);
     return failure != null && failure.kind().listens() && !status.foreign().contains(node);
+  }
+
+  /** Returns whether a node has answered that it has no data, and waits for its cluster. */
+  private boolean waits(String node) {
+    RequestFailure failure = failures.get(node);
+    return failure != null && failure.kind() == Kind.WAITING;
+  }
+
+  private void checkWaitingNodes() {
+    new TreeMap<>(failures)
+        .forEach(
+            (name, failure) -> {
+              if (waits(name)) {
+                add("%s has no data, and is %s", name, failure.reason());
+              }
+            });
   }
 
   /** Reports the nodes that may serve clients although this command cannot ask them. */
@@ -244,7 +262,7 @@ public final class Diagnosis {
   /** Returns what to do about a node that listens but cannot be asked; empty for other failures. */
   public static Optional<String> advice(Kind failure) {
     return switch (failure) {
-      case NO_CONNECTION, CONNECT_TIMEOUT, ERROR -> Optional.empty();
+      case NO_CONNECTION, CONNECT_TIMEOUT, ERROR, WAITING -> Optional.empty();
       case SLOW ->
           Optional.of(
               "A slow node may still serve clients: check the processors, memory and disk of its machine, and its log");

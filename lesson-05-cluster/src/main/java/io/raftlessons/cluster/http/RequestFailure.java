@@ -20,6 +20,9 @@ import javax.net.ssl.SSLHandshakeException;
  * @param reason the reason in words, for the user
  */
 public record RequestFailure(Kind kind, String reason) {
+  /** The key in the metadata of an error with which a node says that it waits for its cluster. */
+  public static final String WAITING_NODE = "waiting_node";
+
   /** The kinds of failures that need different advice. */
   public enum Kind {
     /** The connection was refused or has ended. */
@@ -30,14 +33,16 @@ public record RequestFailure(Kind kind, String reason) {
     SLOW,
     /** The node has answered with an error. */
     ERROR,
+    /** The node has answered that it has no data, and waits for its cluster. */
+    WAITING,
     EXPIRED,
     NOT_YET_VALID,
     /** The TLS settings or the URL of this command do not fit the node. */
     TLS_MISMATCH;
 
-    /** Returns whether a process listens at the port, so that the node may serve clients. */
+    /** Returns whether a node listens at the port, and may serve clients. */
     public boolean listens() {
-      return this != NO_CONNECTION && this != CONNECT_TIMEOUT;
+      return this != NO_CONNECTION && this != CONNECT_TIMEOUT && this != WAITING;
     }
   }
 
@@ -45,8 +50,9 @@ public record RequestFailure(Kind kind, String reason) {
   public static RequestFailure of(Throwable failure) {
     Throwable cause = failure.getCause() == null ? failure : failure.getCause();
     String message = Reasons.of(cause);
-    if (cause instanceof AnswerException) {
-      return new RequestFailure(Kind.ERROR, message);
+    if (cause instanceof AnswerException answer) {
+      boolean waits = answer.metadata().containsKey(WAITING_NODE);
+      return new RequestFailure(waits ? Kind.WAITING : Kind.ERROR, message);
     } else if (cause instanceof ConnectException) {
       return new RequestFailure(Kind.NO_CONNECTION, "no connection");
     } else if (cause instanceof HttpConnectTimeoutException) {

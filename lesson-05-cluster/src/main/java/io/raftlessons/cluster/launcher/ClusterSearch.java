@@ -63,7 +63,17 @@ final class ClusterSearch {
   private final CreationClaim claim;
   private final Duration pause;
 
-  /** What the addresses that have no cluster have answered in one round. */
+  /** Learns after each round why the node still waits. */
+  interface WaitListener {
+    /**
+     * @param step continues the sentence "The node is ..."
+     */
+    void waits(String step) throws IOException;
+  }
+
+  private WaitListener listener = step -> {};
+
+  /** What the addresses have answered in one round. */
   private static final class Round {
     /** Why each address has no cluster that this node can join. */
     final List<String> reasons = new ArrayList<>();
@@ -74,11 +84,22 @@ final class ClusterSearch {
     /** The names of the nodes without data, including this node. */
     final Set<String> emptyNodes = new TreeSet<>();
 
-    /** The addresses that have not answered, except for the one that this node advertises. */
+    /**
+     * The addresses that have not answered, or whose node has seen a cluster. The address that this
+     * node advertises is never among them.
+     */
     final List<String> silent = new ArrayList<>();
 
     /** Whether a process accepts connections, but has not answered in time. */
     boolean hasSlowNode;
+
+    /** Whether a listed node has entries of a cluster, or has not answered. */
+    boolean mayHaveData;
+
+    /** Returns whether all nodes have answered that they have no data and create no cluster. */
+    boolean nobodyHasData() {
+      return !mayHaveData && rivals.isEmpty();
+    }
   }
 
   /**
@@ -96,12 +117,16 @@ final class ClusterSearch {
     this.pause = pause;
   }
 
+  void reportTo(WaitListener newListener) {
+    listener = newListener;
+  }
+
   /**
    * Returns the identity of the cluster, or that of a new one if there is none and this node may
    * create it. Waits for a cluster if this node may not.
    *
    * @throws CommandException if this node cannot join the cluster
-   * @throws IOException if the node's port cannot be bound
+   * @throws IOException if a port of the node cannot be bound
    */
   ClusterIdentity findOrCreate() throws IOException, InterruptedException {
     int expected = config.expectedNodes();
@@ -128,14 +153,16 @@ final class ClusterSearch {
     int roundsNeeded = ROUNDS_BEFORE_CREATION;
     int roundsAlone = 0;
     int pauses = 0;
+    boolean wasStuck = false;
     while (true) {
       Round round = new Round();
       round.emptyNodes.add(ClusterConfig.nodeName(config.thisNode()));
       Optional<ClusterIdentity> found = find(round);
       if (found.isPresent()) {
         mayCreate = false; // A cluster that stops answering still exists.
-        claim.close();
+        claim.noteCluster();
         if (hasNoSuchMember(found.get(), round.reasons)) {
+          claim.close();
           return found.get();
         }
       } else if (round.rivals.stream().anyMatch(rival -> rival.compareTo(claim.id()) < 0)) {
@@ -154,10 +181,20 @@ final class ClusterSearch {
           return ClusterIdentity.create(config.clusterName());
         }
       }
-      if (pauses++ % ROUNDS_PER_MESSAGE == 0) {
-        log.info(
-            "waiting for a cluster that this node can join: {}", String.join("; ", round.reasons));
+      boolean isStuck = round.nobodyHasData() && (!mayCreate || !round.silent.isEmpty());
+      if (isStuck) {
+        round.reasons.add(wayOut(found.isPresent()));
+      } else if (found.isPresent()) {
+        round.reasons.add(
+            "start the other members. Only if the disks of a majority are lost forever, see 'cluster recover --help'");
       }
+      String step =
+          "waiting for a cluster that this node can join: " + String.join("; ", round.reasons);
+      listener.waits(step);
+      if (pauses++ % ROUNDS_PER_MESSAGE == 0 || (isStuck && !wasStuck)) {
+        log.info("{}", step);
+      }
+      wasStuck = isStuck;
       Thread.sleep(pause.toMillis());
     }
   }
@@ -187,6 +224,19 @@ final class ClusterSearch {
         String.join(", ", round.emptyNodes));
   }
 
+  /**
+   * Says what to do if no listed node has data, and this node cannot create a cluster.
+   *
+   * @param hasJoiners whether nodes have begun to join a cluster whose members have lost their data
+   */
+  private static String wayOut(boolean hasJoiners) {
+    return "no node in %s has data. If another node has the data, add it to that list. Otherwise stop all nodes, %sand start them with %s on one of them. To begin with a backup or a snapshot instead of an empty cluster, see 'cluster restore --help'"
+        .formatted(
+            Settings.METADATA_ADDRESSES.name(),
+            hasJoiners ? "move their data directories away, " : "",
+            Settings.AUTO_PROVISION.flag());
+  }
+
   private Optional<ClusterIdentity> find(Round round) {
     Map<Long, String> found = new LinkedHashMap<>();
     ClusterIdentity cluster = null;
@@ -203,6 +253,7 @@ final class ClusterSearch {
                       Settings.CLUSTER_NAME.variable()));
         }
         found.putIfAbsent(identity.getCluster(), address);
+        round.mayHaveData |= !identity.getWithoutData();
         cluster =
             new ClusterIdentity(
                 identity.getClusterName(), identity.getCluster(), true, identity.getPartitions());
@@ -222,17 +273,19 @@ final class ClusterSearch {
     String why = GrpcReasons.of(failure.getStatus());
     Optional<String> id = CreationClaim.idIn(failure);
     Optional<String> emptyNode = CreationClaim.emptyNodeIn(failure);
+    boolean isJoining = CreationClaim.isFromJoiningNode(failure);
     emptyNode.ifPresent(round.emptyNodes::add);
     if (emptyNode.isEmpty()
         && !address.equalsIgnoreCase(config.advertised(config.thisNode(), Listener.NODE))) {
       round.silent.add(address);
+      round.mayHaveData |= !isJoining;
     }
     if (id.isPresent()) {
       if (!id.get().equals(claim.id())) {
         round.rivals.add(id.get());
         round.reasons.add("%s at %s".formatted(why, address));
       }
-    } else if (emptyNode.isPresent()) {
+    } else if (emptyNode.isPresent() || isJoining) {
       round.reasons.add("%s at %s".formatted(why, address));
     } else if (failure.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED && listens(address)) {
       round.hasSlowNode = true;

@@ -57,13 +57,15 @@ final class RemoteStatus {
    */
   Survey readOrRetryWith(PatientClient patient) {
     askAll();
-    boolean hasSlowNode =
-        replies.values().stream()
-            .flatMap(reply -> reply.failure().stream())
-            .anyMatch(failure -> failure.kind() == Kind.SLOW);
-    return hasSlowNode && views().findAny().isEmpty()
+    return hasFailure(Kind.SLOW) && views().findAny().isEmpty()
         ? new RemoteStatus(patient, admins).read()
         : survey();
+  }
+
+  private boolean hasFailure(Kind kind) {
+    return replies.values().stream()
+        .flatMap(reply -> reply.failure().stream())
+        .anyMatch(failure -> failure.kind() == kind);
   }
 
   private Survey survey() {
@@ -123,9 +125,11 @@ final class RemoteStatus {
               .ifPresent(advice::add);
         });
     String all = String.join(", ", reasons);
-    return advice.isEmpty()
-        ? "no node answers at " + all
-        : "cannot ask any node: %s. %s".formatted(all, String.join(". ", advice));
+    if (!advice.isEmpty()) {
+      return "cannot ask any node: %s. %s".formatted(all, String.join(". ", advice));
+    }
+    return (hasFailure(Kind.WAITING) ? "no member of a cluster answers: " : "no node answers at ")
+        + all;
   }
 
   /** Returns the state of the cluster with this fingerprint. */

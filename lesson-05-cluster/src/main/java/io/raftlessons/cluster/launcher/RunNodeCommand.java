@@ -1,10 +1,12 @@
 package io.raftlessons.cluster.launcher;
 
+import io.raftlessons.cluster.admin.WaitingServer;
 import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.ClusterIdentity;
 import io.raftlessons.cluster.config.LocalFiles;
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.config.Settings.Listener;
+import io.raftlessons.cluster.http.HttpSecurity;
 import io.raftlessons.cluster.node.StandaloneNode;
 import io.raftlessons.cluster.node.StartProgress;
 import io.raftlessons.cluster.operator.CreationClaim;
@@ -78,7 +80,8 @@ final class RunNodeCommand extends BaseCommand {
     new LoopbackCheck(config).warning(!directory.hasCluster()).ifPresent(log()::warn);
     directory.create();
     NativeCrypto.installFor(config);
-    Optional<PeerTls> tls = ClusterTls.of(config, config.clusterName()).map(ClusterTls::peers);
+    Optional<ClusterTls> clusterTls = ClusterTls.of(config, config.clusterName());
+    Optional<PeerTls> tls = clusterTls.map(ClusterTls::peers);
     InetSocketAddress port =
         new InetSocketAddress(config.bindAddress(), config.port(config.thisNode(), Listener.NODE));
     Closeable lock = directory.lock();
@@ -87,8 +90,9 @@ final class RunNodeCommand extends BaseCommand {
     try (NodeCalls calls = new NodeCalls(tls);
         CreationClaim claim =
             new CreationClaim(
-                ClusterConfig.nodeName(config.thisNode()), port, tls, AllowedAccounts.of(config))) {
-      return run(config, directory, calls, claim, progress);
+                ClusterConfig.nodeName(config.thisNode()), port, tls, AllowedAccounts.of(config));
+        WaitingServer waiting = waitingServer(config, clusterTls)) {
+      return run(config, directory, calls, claim, waiting, progress);
     } catch (IOException e) {
       throw new CommandException(LocalFiles.reason(e), e);
     } finally {
@@ -97,17 +101,31 @@ final class RunNodeCommand extends BaseCommand {
     }
   }
 
+  private static WaitingServer waitingServer(ClusterConfig config, Optional<ClusterTls> tls) {
+    return new WaitingServer(
+        ClusterConfig.nodeName(config.thisNode()),
+        new InetSocketAddress(config.bindAddress(), config.port(config.thisNode(), Listener.ADMIN)),
+        HttpSecurity.of(config, tls, config.get(Settings.ADMIN_TOKEN)));
+  }
+
   private static int run(
       ClusterConfig config,
       ClusterDirectory directory,
       NodeCalls calls,
       CreationClaim claim,
+      WaitingServer waiting,
       StartProgress progress)
       throws IOException, InterruptedException {
     if (!directory.hasCluster()) {
       config.requireUsableStore();
       progress.begin("looking for its cluster at " + String.join(", ", config.metadataAddresses()));
-      ClusterIdentity found = new ClusterSearch(config, calls, claim).findOrCreate();
+      ClusterSearch search = new ClusterSearch(config, calls, claim);
+      search.reportTo(
+          step -> {
+            progress.awaitOthers(step);
+            waiting.answerWith(step);
+          });
+      ClusterIdentity found = search.findOrCreate();
       if (!found.bootstrapped()) {
         progress.begin("looking for snapshots in its destination");
         UnusedDestinationCheck.ofNode(config, log()::warn).run(directory);
@@ -123,7 +141,12 @@ final class RunNodeCommand extends BaseCommand {
     if (directory.isJoining()) {
       node.join(calls, directory::joined);
     }
-    return node.run(() -> directory.bootstrapped(identity), progress, claim::close);
+    Runnable freePorts =
+        () -> {
+          claim.close();
+          waiting.close();
+        };
+    return node.run(() -> directory.bootstrapped(identity), progress, freePorts);
   }
 
   /** Refuses to start a node that would wait forever. */

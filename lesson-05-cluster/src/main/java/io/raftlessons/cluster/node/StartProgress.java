@@ -22,12 +22,22 @@ public final class StartProgress {
   /** Returns the present step; empty if the node is ready. */
   private volatile Supplier<Optional<String>> step = () -> Optional.of("reading its settings");
 
+  /** Whether the present step waits for other nodes, so that no thread of this one is to blame. */
+  private volatile boolean awaitsOthers;
+
   /**
    * Notes that the node begins a step.
    *
    * @param name continues the sentence "The node is ..."
    */
   public void begin(String name) {
+    awaitsOthers = false;
+    step = () -> Optional.of(name);
+  }
+
+  /** Works like {@link #begin}, for a step that only other nodes can end. */
+  public void awaitOthers(String name) {
+    awaitsOthers = true;
     step = () -> Optional.of(name);
   }
 
@@ -50,10 +60,15 @@ public final class StartProgress {
     return step.get();
   }
 
-  /** Logs the step and the stacks of all threads, unless the node is ready. Returns the step. */
+  /**
+   * Logs the step, unless the node is ready, and returns it. Adds the stacks of all threads, unless
+   * the node waits for others: the stacks would only bury the reason.
+   */
   Optional<String> explain() {
     Optional<String> now = step();
-    if (now.isPresent()) {
+    if (now.isPresent() && awaitsOthers) {
+      log.warn("this node is not ready in time: it is {}", now.get());
+    } else if (now.isPresent()) {
       log.warn("this node is not ready in time: it is {}. The stacks of its threads:", now.get());
       for (ThreadInfo thread : ManagementFactory.getThreadMXBean().dumpAllThreads(true, false)) {
         log.warn("thread \"{}\"", thread.getThreadName(), new Stack(thread));

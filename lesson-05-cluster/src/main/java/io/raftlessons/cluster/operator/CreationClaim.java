@@ -33,6 +33,9 @@ public final class CreationClaim implements AutoCloseable {
   private static final Metadata.Key<String> EMPTY_NODE =
       Metadata.Key.of("empty-node", Metadata.ASCII_STRING_MARSHALLER);
 
+  private static final Metadata.Key<String> JOINING_NODE =
+      Metadata.Key.of("joining-node", Metadata.ASCII_STRING_MARSHALLER);
+
   private static final int MAX_CALLS_PER_CONNECTION = 16;
 
   private final String node;
@@ -46,6 +49,9 @@ public final class CreationClaim implements AutoCloseable {
 
   /** Whether the answers contain the claim. The threads of the server read this field. */
   private volatile boolean isAnnounced;
+
+  /** Whether this node has seen a cluster. The threads of the server read this field. */
+  private volatile boolean hasSeenCluster;
 
   /**
    * @param node the name of this node
@@ -74,6 +80,13 @@ public final class CreationClaim implements AutoCloseable {
     return Optional.ofNullable(failure.getTrailers()).map(trailers -> trailers.get(EMPTY_NODE));
   }
 
+  /**
+   * Returns whether a node without data has answered that it waits to join a cluster it has seen.
+   */
+  public static boolean isFromJoiningNode(StatusRuntimeException failure) {
+    return failure.getTrailers() != null && failure.getTrailers().containsKey(JOINING_NODE);
+  }
+
   /** Returns a unique id that begins with the name of the node. */
   public String id() {
     return id;
@@ -92,6 +105,15 @@ public final class CreationClaim implements AutoCloseable {
   /** Withdraws the claim, but continues to answer that this node has no data. */
   public void withdraw() {
     isAnnounced = false;
+  }
+
+  /**
+   * Withdraws the claim for good. The answers no longer count this node among the empty ones,
+   * because another node could take that for a permission to create a second cluster.
+   */
+  public void noteCluster() {
+    withdraw();
+    hasSeenCluster = true;
   }
 
   /** Binds the node's port unless it is bound, and answers there that this node has no data. */
@@ -121,7 +143,7 @@ public final class CreationClaim implements AutoCloseable {
 
     private <T> ServerCall.Listener<T> refuse(ServerCall<T, ?> call) {
       Metadata trailers = new Metadata();
-      trailers.put(EMPTY_NODE, node);
+      trailers.put(hasSeenCluster ? JOINING_NODE : EMPTY_NODE, node);
       String why = node + " has no data";
       if (isAnnounced) {
         trailers.put(ID, id);

@@ -169,7 +169,9 @@ public final class OperatorService extends OperatorGrpc.OperatorImplBase {
 
   @Override
   public void identify(IdentifyRequest request, StreamObserver<Identity> caller) {
-    caller.onNext(identity);
+    Raft raft = node;
+    boolean isWithoutData = raft != null && raft.indexes().lastLogIndex() == 0;
+    caller.onNext(identity.toBuilder().setWithoutData(isWithoutData).build());
     caller.onCompleted();
   }
 

@@ -2,9 +2,11 @@ package io.raftlessons.cluster.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchIOException;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.Message;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.raftlessons.cluster.config.ClusterConfig;
@@ -13,9 +15,12 @@ import io.raftlessons.cluster.config.ConfigLoader;
 import io.raftlessons.cluster.config.Settings.Listener;
 import io.raftlessons.cluster.operator.CreationClaim;
 import io.raftlessons.cluster.operator.NodeCalls;
+import io.raftlessons.cluster.operator.wire.IdentifyRequest;
 import io.raftlessons.cluster.operator.wire.Identity;
 import io.raftlessons.cluster.operator.wire.OperatorGrpc;
 import io.raftlessons.cluster.operator.wire.Question;
+import io.raftlessons.runtime.FreePorts;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -306,5 +311,86 @@ class ClusterSearchTest {
       search(1, "127.0.0.1:" + slow.getLocalPort(), calls, claim).findOrCreate();
       assertThat(asked).hasValue(13);
     }
+  }
+
+  /**
+   * Returns why node-1 waits, if it may not create a cluster and lists node-2 and node-3.
+   *
+   * @param answers what each of the two is: "empty", "joining", "member" or "silent"
+   */
+  private static String reasonToWait(String... answers) throws Exception {
+    try (CreationClaim own = claim(1, 0);
+        NodeCalls calls =
+            new NodeCalls(Optional.empty()) {
+              @Override
+              @SuppressWarnings("unchecked") // Only requests for identities get an answer.
+              public <Q extends Message, A extends Message> Iterator<A> call(
+                  String address, MethodDescriptor<Q, A> method, Q request, Duration limit) {
+                if (!(request instanceof IdentifyRequest)) {
+                  throw Status.PERMISSION_DENIED.asRuntimeException();
+                }
+                return (Iterator<A>)
+                    List.of(identityOf(answers[address.equals("raft-2:2") ? 0 : 1])).iterator();
+              }
+            }) {
+      Map<String, String> flags =
+          Map.of("node-name", "node-1", "metadata-client.addresses", "raft-2:2,raft-3:3");
+      return firstReasonOf(new ClusterSearch(ConfigLoader.load(flags, Map.of()), calls, own));
+    }
+  }
+
+  private static Identity identityOf(String answer) {
+    Metadata empty = new Metadata();
+    empty.put(Metadata.Key.of("empty-node", Metadata.ASCII_STRING_MARSHALLER), "node-2");
+    return switch (answer) {
+      case "silent" -> throw Status.UNAVAILABLE.asRuntimeException();
+      case "empty" -> throw Status.FAILED_PRECONDITION.asRuntimeException(empty);
+      default ->
+          Identity.newBuilder()
+              .setClusterName("raft-lessons")
+              .setWithoutData(answer.equals("joining"))
+              .build();
+    };
+  }
+
+  @Test
+  void wayOutIsNamedIfAllNodesAnswerThatTheyHaveNoData() throws Exception {
+    assertThat(reasonToWait("empty", "joining"))
+        .contains("move their data directories away", "--auto-provision");
+    assertThat(reasonToWait("empty", "empty")).contains("--auto-provision").doesNotContain("away");
+  }
+
+  @Test
+  void nodeThatHasSeenAClusterHasNoDataButLetsNobodyCreateAnother() throws Exception {
+    int port = FreePorts.next();
+    Map<String, String> flags =
+        Map.of(
+            "node-name", "node-1",
+            "auto-provision", "true",
+            "metadata-client.addresses", "127.0.0.1:" + port);
+    try (CreationClaim own = claim(1, 0);
+        CreationClaim other = claim(2, port);
+        NodeCalls calls = counting(1)) {
+      other.listen();
+      other.noteCluster();
+      ClusterSearch search = new ClusterSearch(ConfigLoader.load(flags, Map.of()), calls, own);
+      assertThat(firstReasonOf(search)).contains("creates no cluster yet", "stop all nodes");
+    }
+  }
+
+  private static String firstReasonOf(ClusterSearch search) {
+    search.reportTo(
+        step -> {
+          throw new IOException(step);
+        });
+    return catchIOException(search::findOrCreate).getMessage();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"member", "silent"})
+  void noNewClusterIsAdvisedWhileANodeMayHaveData(String other) throws Exception {
+    assertThat(reasonToWait("joining", other))
+        .contains("cluster recover")
+        .doesNotContain("away", "--auto-provision");
   }
 }

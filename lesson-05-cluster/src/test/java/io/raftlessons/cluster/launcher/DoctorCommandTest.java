@@ -6,9 +6,12 @@ import com.sun.net.httpserver.Filter;
 import com.sun.net.httpserver.HttpContext;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.raftlessons.cluster.admin.WaitingServer;
+import io.raftlessons.cluster.http.HttpSecurity;
 import io.raftlessons.cluster.http.LocalHttp;
 import io.raftlessons.cluster.launcher.Commands.Result;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -113,6 +116,35 @@ class DoctorCommandTest {
             .toList();
     assertThat(answers).hasSize(1);
     return answers.get(0);
+  }
+
+  /** Replaces a node by one that has no data, and waits for its cluster. */
+  private WaitingServer waiting(int node) throws IOException {
+    InetSocketAddress address = new InetSocketAddress("127.0.0.1", port(node));
+    nodes.get(node).stop(0);
+    WaitingServer server = new WaitingServer("node-" + node, address, HttpSecurity.NONE);
+    server.answerWith("waiting for a reason");
+    return server;
+  }
+
+  @Test
+  void reasonOfAWaitingFounderIsRepeated() throws IOException {
+    try (WaitingServer _ = waiting(1)) {
+      Result result = commands.run("doctor", "--admin", "http://127.0.0.1:" + port(1));
+      assertThat(result.err()).contains("no member of a cluster answers", "waiting for a reason");
+      assertThat(result.code()).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void votersThatWaitWithEmptyDisksDoNotHideTheLostQuorum() throws IOException {
+    join(1, "7", 2, 1, 2, 3);
+    try (WaitingServer _ = waiting(2);
+        WaitingServer _ = waiting(3)) {
+      assertThat(diagnosis())
+          .contains("node-2 has no data, and is waiting for a reason", "has no quorum: 1 of 3")
+          .doesNotContain("does not answer");
+    }
   }
 
   @Test

@@ -46,4 +46,12 @@ class StartProgressTest {
     assertThat(progress.explain()).isEmpty();
     assertThat(log.events()).isEmpty();
   }
+
+  @Test
+  void nodeThatWaitsForOthersLogsItsReasonWithoutStacks() {
+    progress.awaitOthers("waiting for node-2");
+    progress.explain();
+    assertThat(log.messages())
+        .containsExactly("this node is not ready in time: it is waiting for node-2");
+  }
 }

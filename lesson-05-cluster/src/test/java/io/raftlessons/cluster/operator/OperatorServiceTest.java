@@ -13,6 +13,7 @@ import io.raftlessons.cluster.operator.wire.Answer;
 import io.raftlessons.cluster.operator.wire.ChangeServerRequest;
 import io.raftlessons.cluster.operator.wire.Changed.Standing;
 import io.raftlessons.cluster.operator.wire.Failed;
+import io.raftlessons.cluster.operator.wire.IdentifyRequest;
 import io.raftlessons.cluster.operator.wire.Identity;
 import io.raftlessons.cluster.operator.wire.Member;
 import io.raftlessons.cluster.operator.wire.MemberList;
@@ -69,7 +70,9 @@ class OperatorServiceTest {
   private void serve(String... voters) throws IOException {
     StableStore stable = new InmemStableStore();
     LogStore log = new InmemLogStore();
-    MembershipNode.bootstrapCluster(stable, log, Configurations.ofVoters(List.of(voters)));
+    if (voters.length > 0) {
+      MembershipNode.bootstrapCluster(stable, log, Configurations.ofVoters(List.of(voters)));
+    }
     Raft node =
         Raft.create(
             Raft.Setup.reference(RaftConfig.defaults("node-1"), SnapshotConfig.defaults()),
@@ -250,5 +253,35 @@ class OperatorServiceTest {
       assertThatThrownBy(() -> OperatorService.requireUsable(id, address))
           .hasMessageContaining(problem);
     }
+  }
+
+  private boolean identifiesAsWithoutData() {
+    List<Identity> identities = new ArrayList<>();
+    service.identify(
+        IdentifyRequest.getDefaultInstance(),
+        new StreamObserver<>() {
+          @Override
+          public void onNext(Identity identity) {
+            identities.add(identity);
+          }
+
+          @Override
+          public void onError(Throwable error) {
+            errors.add(error);
+          }
+
+          @Override
+          public void onCompleted() {}
+        });
+    return identities.getFirst().getWithoutData();
+  }
+
+  @Test
+  void onlyARunningNodeWithAnEmptyLogSaysThatItHasNoData() throws IOException {
+    assertThat(identifiesAsWithoutData()).as("while it starts").isFalse();
+    serve();
+    assertThat(identifiesAsWithoutData()).isTrue();
+    serve("node-1", "node-2");
+    assertThat(identifiesAsWithoutData()).isFalse();
   }
 }
