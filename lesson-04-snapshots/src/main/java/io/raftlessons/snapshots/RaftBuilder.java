@@ -23,6 +23,7 @@ import io.raftlessons.wire.SnapshotMeta;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -173,7 +174,7 @@ public final class RaftBuilder {
    * servers with an edited list or with new disks wait, as long as one listed voter has its data.
    * Remove the call when you change the members or recover the group, because no listed voter may
    * be left then. {@link #open} warns if the configuration lists a server that the stored group
-   * lacks.
+   * lacks, or has at another address.
    */
   public RaftBuilder bootstrap(Configuration configuration) {
     first = address -> configuration;
@@ -248,8 +249,33 @@ public final class RaftBuilder {
     Raft raft = open(storage, machine, this::bootstrapIfNew);
     if (first != null) {
       warnOfNonmembers(first.apply(id), raft.getConfiguration().latest());
+      warnOfOtherAddresses(first.apply(id), raft.getConfiguration().latest());
     }
     return raft;
+  }
+
+  private void warnOfOtherAddresses(Configuration listed, Configuration stored) {
+    if (isOnlyVoter(listed)) {
+      return; // This server needs no address to elect itself.
+    }
+    List<String> differences = new ArrayList<>();
+    for (Server server : listed.getServersList()) {
+      Server known = Configurations.find(stored, server.getId());
+      if (known != null && !known.getAddress().equals(server.getAddress())) {
+        differences.add(
+            "%s at %s instead of %s"
+                .formatted(server.getId(), server.getAddress(), known.getAddress()));
+      }
+    }
+    if (!differences.isEmpty()) {
+      LOG.warn(
+          "the bootstrap of {} lists {}, but a bootstrap does not change stored addresses. If the"
+              + " stored ones are right, remove the bootstrap. Otherwise call addVoter with the"
+              + " right address on the leader. If the group finds no leader, stop all servers, and"
+              + " call recover on each with all members at their right addresses",
+          id,
+          differences);
+    }
   }
 
   private void warnOfNonmembers(Configuration listed, Configuration stored) {

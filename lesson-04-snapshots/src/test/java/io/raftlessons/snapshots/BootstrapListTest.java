@@ -41,6 +41,34 @@ class BootstrapListTest {
   }
 
   @Test
+  void correctedAddressesAreReportedUntilTheAdvisedRecoveryStoresThem(@TempDir Path root)
+      throws IOException {
+    try (TcpGroup group = new TcpGroup(root);
+        CapturedLog log = new CapturedLog(RaftBuilder.class).muted().atLevel(Level.WARN)) {
+      Configuration right = group.voters("a", "b");
+      Configuration wrong =
+          right.toBuilder().setServers(1, Configurations.voter("b", group.address("c"))).build();
+      for (String id : List.of("a", "b")) {
+        for (Configuration list : List.of(wrong, right)) {
+          group.start(id, (builder, path, machine) -> builder.bootstrap(list).open(path, machine));
+          group.stop(id);
+        }
+        group.builder(id).recover(group.directory(id), right);
+      }
+      for (String id : List.of("a", "b")) {
+        group.start(id, (builder, path, machine) -> builder.bootstrap(right).open(path, machine));
+      }
+
+      group.write(1);
+      assertThat(group.count("b")).isOne();
+      String difference = "b at " + group.address("b") + " instead of " + group.address("c");
+      assertThat(log.warnings())
+          .hasSize(2)
+          .allSatisfy(warning -> assertThat(warning).contains(difference, "call recover"));
+    }
+  }
+
+  @Test
   void onlyVoterIsRefusedOnceTheLogOrTheSnapshotHasAnotherMember(@TempDir Path root)
       throws IOException {
     try (TcpGroup group = new TcpGroup(root)) {
