@@ -216,7 +216,8 @@ record ClusterFiles(Path root, Classes classes) {
   private Path directoryOf(int server) throws IOException {
     Path directory = root.resolve("s" + server);
     // In a cluster of version 0.10, the bucket has taken the name "s3".
-    return LocalS3.holdsBucket(directory) ? root.resolve("server" + server) : directory;
+    boolean isTaken = server == 3 && LocalS3.holdsBucket(directory);
+    return isTaken ? root.resolve("server" + server) : directory;
   }
 
   private Path filesOf(int server) throws IOException {
