@@ -9,6 +9,7 @@ import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.lang.ProcessBuilder.Redirect;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -85,15 +86,21 @@ final class ClassArchive implements AutoCloseable {
   /**
    * Opens the archive that the script has named. Other callers of the program use no archive.
    *
-   * @param mine whether the nodes run a student's classes. Such nodes list no classes, so a class
-   *     archive of their cluster would lack most classes that a node loads
+   * @param nodesUseNone whether the nodes run a student's classes or have an AOT cache. Such nodes
+   *     list no classes, so a class archive of their cluster would lack most classes of a node
    */
-  static ClassArchive ofThisProgram(boolean mine) {
+  static ClassArchive ofThisProgram(boolean nodesUseNone) {
     String named = System.getProperty(PROPERTY);
     String classPath = System.getProperty("java.class.path");
-    return named == null || mine
+    boolean hasAotCache = namesAotCache(ManagementFactory.getRuntimeMXBean().getInputArguments());
+    return named == null || nodesUseNone || hasAotCache
         ? new ClassArchive(Optional.empty(), classPath)
         : open(Path.of(named), classPath);
+  }
+
+  /** Returns whether options of a JVM use or record an AOT cache, which excludes an archive. */
+  static boolean namesAotCache(List<String> options) {
+    return options.stream().anyMatch(option -> option.startsWith("-XX:AOT"));
   }
 
   /**

@@ -137,7 +137,8 @@ final class Launcher implements AutoCloseable {
     lock = directory.lock();
     try {
       parts = mine.map(this::compile).orElse(StudentParts.NONE);
-      classes = ClassArchive.ofThisProgram(mine.isPresent());
+      boolean hasAotCache = ClassArchive.namesAotCache(config.get(Settings.JVM_OPTIONS));
+      classes = ClassArchive.ofThisProgram(mine.isPresent() || hasAotCache);
       ClusterIdentity before = directory.identity(config.clusterName());
       if (!before.bootstrapped() && directory.nodes().isEmpty() && count.equals(Optional.of(1))) {
         before = createOneNode();

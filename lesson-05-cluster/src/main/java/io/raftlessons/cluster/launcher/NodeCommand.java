@@ -75,7 +75,7 @@ final class NodeCommand {
     if (parts.classes().isPresent()) {
       classPath = parts.classes().get() + File.pathSeparator + classPath;
       arguments.add(NodeMain.MINE + "=" + parts.numbers());
-    } else {
+    } else if (!ClassArchive.namesAotCache(config.get(Settings.JVM_OPTIONS))) {
       options.addAll(classes.jvmOptions()); // The archive fits only the program's own class path.
     }
     options.addAll(jvmOptions(config, nodes));

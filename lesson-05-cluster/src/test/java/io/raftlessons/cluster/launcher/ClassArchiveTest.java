@@ -3,6 +3,8 @@ package io.raftlessons.cluster.launcher;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlessons.cluster.config.ClusterConfig;
+import io.raftlessons.cluster.config.ConfigLoader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.invoke.MethodHandles;
@@ -12,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.jar.Attributes;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
@@ -132,6 +135,18 @@ class ClassArchiveTest {
 
     assertThat(run(open().jvmOptions(), "-Xshare:on", "-XX:StartFlightRecording"))
         .contains("hello");
+  }
+
+  @Test
+  void nodeWithAnAotCacheGetsNoOptionOfTheArchive() throws IOException {
+    ClusterConfig config = ConfigLoader.load(Map.of("jvm-options", "-XX:AOTCache=a"), Map.of());
+    assertThat(NodeCommand.node(config, 1, 3, false, StudentParts.NONE, open()).command())
+        .noneMatch(option -> option.startsWith(RECORD));
+
+    Files.createFile(directory.resolve(ClassArchive.ARCHIVE));
+    assertThat(NodeCommand.node(config, 1, 3, false, StudentParts.NONE, open()).command())
+        .contains("-XX:AOTCache=a")
+        .noneMatch(option -> option.startsWith("-XX:SharedArchiveFile"));
   }
 
   @Test
