@@ -16,6 +16,7 @@ import io.raftlessons.cluster.services.protocol.Frame;
 import io.raftlessons.cluster.services.protocol.MessageType;
 import io.raftlessons.cluster.services.protocol.ProtocolVersion;
 import io.raftlessons.cluster.services.protocol.wire.AttachInvocationCommand;
+import io.raftlessons.cluster.services.protocol.wire.AwaitingOn;
 import io.raftlessons.cluster.services.protocol.wire.CallCommand;
 import io.raftlessons.cluster.services.protocol.wire.Error;
 import io.raftlessons.cluster.services.protocol.wire.Future;
@@ -141,6 +142,45 @@ class Protocol7Test {
     test.service.latest().answers(200).says(error(Error.Behavior.FAIL));
     test.settle();
     assertThat(test.failure(first.id).getMessage()).isEqualTo("frozen");
+  }
+
+  private static Frame awaitingOn(boolean runsClosures) {
+    AwaitingOn report = AwaitingOn.newBuilder().setExecutingSideEffects(runsClosures).build();
+    return Frame.of(MessageType.AWAITING_ON, report);
+  }
+
+  private void allowOneAttempt() {
+    test = new InvokerFixture(Handler.newBuilder().setName("greet").build(), false, 1);
+    test.register(ProtocolVersion.V7);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void openClosureHoldsItsSlotUnlessTheServiceReportsThatNoneRuns(boolean runsClosures) {
+    allowOneAttempt();
+    ScriptedStream stream =
+        callThatSays(run(1), sleep(2, test.millis() + 60_000), awaitingOn(runsClosures));
+    test.call();
+    test.pass(ofSeconds(1));
+    assertThat(stream.requestEnded).isEqualTo(!runsClosures);
+  }
+
+  @Test
+  void reportThatNoClosureRunsEndsWithTheNextResult() {
+    allowOneAttempt();
+    ScriptedStream stream = callThatSays(run(1), sleep(2, test.millis() + 100), awaitingOn(false));
+    test.call();
+    test.pass(ofSeconds(5));
+    assertThat(stream.requestEnded).isFalse();
+  }
+
+  @Test
+  void reportThatNoClosureRunsEndsWithTheNextMessageOfTheService() {
+    allowOneAttempt();
+    ScriptedStream stream = callThatSays(awaitingOn(false), run(1));
+    test.call();
+    test.pass(ofSeconds(5));
+    assertThat(stream.requestEnded).isFalse();
   }
 
   @Test
