@@ -321,7 +321,7 @@ public final class Diagnosis {
           up, voters.size(), quorum);
     } else if (!answers.isEmpty() && !led) {
       add(
-          "the cluster has no leader although %d of %d voters answer. If this lasts longer than a few seconds, the nodes do not reach each other: check the ports between them",
+          "the cluster has no leader although %d of %d voters answer. If this lasts longer than a few seconds, check the ports between the nodes. Also start the missing voters, because a new cluster and a node on a copy of its directory wait for all",
           up, voters.size());
     }
   }

@@ -3,6 +3,7 @@ package io.raftlessons.cluster.log;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
+import io.raftlessons.runtime.DirectoryMark;
 import io.raftlessons.runtime.StalledLink;
 import io.raftlessons.wire.Records;
 import io.raftlessons.wire.Seal;
@@ -68,6 +69,12 @@ public abstract class AbstractSegmentOpener implements SegmentOpener {
 
   /** The copies of the last segment that are sealed. */
   protected final SortedMap<String, Sealed> sealed = new TreeMap<>();
+
+  /**
+   * The nodes in {@link #sealed} that run on a copy of the directory that the last segment names.
+   * They may lack records that the original has acknowledged (SO-10).
+   */
+  private final Set<String> doubtful = new TreeSet<>();
 
   /** The nodes whose copies do not count, because their records have not arrived here. */
   private final Set<String> unreadable = new TreeSet<>();
@@ -185,14 +192,20 @@ public abstract class AbstractSegmentOpener implements SegmentOpener {
 
   private void onSealed(LogStep step, String from, long disk, Sealed answer) {
     Segment last = chain.last().orElseThrow();
-    if (!isFinal(last, from, disk, answer)) {
+    long original = last.isOnRelativeOf(from, disk) ? requireNonNull(last.disks().get(from)) : disk;
+    if (!isFinal(last, from, original, answer)) {
       return;
     }
     if (unreadable.contains(from)) {
       return;
     }
     sealed.put(from, answer);
-    if (sealed.size() < rules.copiesToSeal(last)) {
+    if (disk != original && !answer.getUnmarked()) {
+      doubtful.add(from);
+    } else {
+      doubtful.remove(from);
+    }
+    if (missingSeals(last) > 0) {
       if (isOwnTurn(last)) {
         sendSeal(step, self, last);
       }
@@ -201,6 +214,15 @@ public abstract class AbstractSegmentOpener implements SegmentOpener {
     base = firstToCopy(last);
     phase = Phase.COPY;
     copy(step, last);
+  }
+
+  /**
+   * Returns the least number of further copies that must be sealed. A doubtful copy counts only if
+   * all are sealed, because the longest copy then has each record that still exists (SO-10).
+   */
+  private int missingSeals(Segment last) {
+    int trusted = sealed.size() - doubtful.size();
+    return Math.min(rules.copiesToSeal(last) - trusted, last.disks().size() - sealed.size());
   }
 
   /** Reads the next records, or goes on if all have been read. */
@@ -243,6 +265,7 @@ public abstract class AbstractSegmentOpener implements SegmentOpener {
     }
     unreadable.add(source);
     sealed.remove(source);
+    doubtful.remove(source);
     rest.clear();
     request = null;
     phase = Phase.SEAL;
@@ -370,9 +393,7 @@ public abstract class AbstractSegmentOpener implements SegmentOpener {
 
   /** Returns whether this node's own copy is the only one that is missing. */
   private boolean isOwnTurn(Segment last) {
-    return last.isOn(self, disk)
-        && !sealed.containsKey(self)
-        && sealed.size() == rules.copiesToSeal(last) - 1;
+    return last.isOnRelativeOf(self, disk) && !sealed.containsKey(self) && missingSeals(last) == 1;
   }
 
   private void sendSeal(LogStep step, String node, Segment last) {
@@ -456,13 +477,27 @@ public abstract class AbstractSegmentOpener implements SegmentOpener {
       case SEAL ->
           String.format(
               Locale.ROOT,
-              "%d sealed copies of the last segment on %s; sealed so far: %s",
+              "%d sealed copies of the last segment on %s; sealed so far: %s%s",
               rules.copiesToSeal(chain.last().orElseThrow()),
               chain.last().orElseThrow().disks().keySet(),
-              sealed.keySet());
+              sealed.keySet(),
+              doubtful.isEmpty() ? "" : adviceOnDoubt(chain.last().orElseThrow()));
       case COPY -> "the last records of the last segment";
       case WRITE -> "copies of the new segment on " + copiesToCommit() + " nodes";
     };
+  }
+
+  private String adviceOnDoubt(Segment last) {
+    List<String> silent =
+        last.disks().keySet().stream().filter(node -> !sealed.containsKey(node)).toList();
+    return String.format(
+        Locale.ROOT,
+        ". The directory of %1$s is a copy, which counts only if %2$s answers too. If that node is lost"
+            + " for good, stop %1$s, delete the file '%3$s' in its directory, and start it again."
+            + " Records that only the lost node has are then lost",
+        String.join(" and ", doubtful),
+        String.join(" and ", silent),
+        DirectoryMark.FILE);
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.raftlessons.cluster.log;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.random.RandomGenerator;
 
 /**
  * A part of a partition's log. One node, the writer, appends all its records, and several nodes
@@ -33,5 +34,22 @@ public record Segment(
   public boolean isOn(String node, long disk) {
     Long expected = disks.get(node);
     return expected != null && expected == disk;
+  }
+
+  /**
+   * Returns whether this disk of the node is the one that counts, or is related to it by copying
+   * the node's directory.
+   */
+  boolean isOnRelativeOf(String node, long disk) {
+    Long expected = disks.get(node);
+    return expected != null && expected.intValue() == (int) disk;
+  }
+
+  /**
+   * Returns a new id for a disk that has turned out to be a copy of a directory. Only the lower
+   * half of the id stays, so no segment counts on that disk, but the relation remains visible.
+   */
+  public static long relativeOf(long disk, RandomGenerator random) {
+    return disk ^ (random.nextLong(1, 1L << Integer.SIZE) << Integer.SIZE);
   }
 }

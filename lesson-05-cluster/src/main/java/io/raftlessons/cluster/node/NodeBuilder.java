@@ -24,12 +24,15 @@ import io.raftlessons.cluster.router.Router;
 import io.raftlessons.cluster.services.invoker.AttemptQueue;
 import io.raftlessons.cluster.services.invoker.ServiceClient;
 import io.raftlessons.cluster.state.ClusterMachine;
+import io.raftlessons.membership.DoubtRule;
 import io.raftlessons.replication.SegmentedLogStore;
 import io.raftlessons.replication.keyvalue.KeyValuePartitions.Division;
+import io.raftlessons.runtime.CopyMark;
 import io.raftlessons.runtime.FileStableStore;
 import io.raftlessons.runtime.Host;
 import io.raftlessons.snapshots.FileSnapshotStore;
 import io.raftlessons.snapshots.Raft;
+import io.raftlessons.snapshots.RaftWiring;
 import io.raftlessons.snapshots.SnapshotSource;
 import io.raftlessons.snapshots.SnapshotStore;
 import io.raftlessons.wire.SnapshotMeta;
@@ -73,6 +76,10 @@ public final class NodeBuilder {
   private final Host host;
   private final SharedTransport transport;
   private final Resources open;
+
+  /** The mark of the node's directory; empty for a node without the rule for a doubtful log. */
+  private final Optional<CopyMark> mark;
+
   private final String name;
   private final long cluster;
   private final SplittableRandom random;
@@ -89,6 +96,17 @@ public final class NodeBuilder {
   /** Finds the keys of the chains; empty in a simulation, whose keys have no regional digits. */
   private Optional<RegionalChains> regionalChains = Optional.empty();
 
+  /** Starts the Raft server of a simulated node that trusts its stores, as the paper does. */
+  public NodeBuilder(
+      Node.Setup setup,
+      Host host,
+      SharedTransport transport,
+      Optional<Archive> archive,
+      Resources open)
+      throws IOException {
+    this(setup, host, transport, archive, Optional.empty(), open);
+  }
+
   /**
    * Opens the stores of a node and starts its Raft server.
    *
@@ -101,9 +119,11 @@ public final class NodeBuilder {
       Host host,
       SharedTransport transport,
       Optional<Archive> archive,
+      Optional<DoubtRule> doubtRule,
       Resources open)
       throws IOException {
     this.setup = setup;
+    mark = doubtRule.map(DoubtRule::mark);
     this.host = host;
     this.transport = transport;
     this.open = open;
@@ -123,6 +143,11 @@ public final class NodeBuilder {
       Raft.bootstrapCluster(stable, log, files, setup.first());
     }
     copiesDisk = open.add(new FileStableStore(host.disk(), PARTITIONS));
+    if (mark.filter(CopyMark::isCopy).isPresent()) {
+      // This step precedes the start of the Raft server, which renews the mark when it has caught
+      // up.
+      LogNode.renameCopiedDisk(copiesDisk, random);
+    }
     copies = openLog(PARTITIONS + "/" + Node.LOG, "prealloc-partitions");
 
     division = new Division(setup.partitions().count(), cluster);
@@ -135,7 +160,9 @@ public final class NodeBuilder {
 
     archive.map(Archive::writes).ifPresent(machine::reportWritesTo);
     snapshots = new NodeSnapshots(files, machine.keys()::lastWritten, archive);
-    raft = Raft.create(setup.raft(), machine, log, stable, snapshots, transport.on(host));
+    raft =
+        RaftWiring.create(
+            setup.raft(), machine, log, stable, snapshots, transport.on(host), doubtRule);
     open.add("Raft", () -> raft.shutdown().get(SHUTDOWN_SECONDS, TimeUnit.SECONDS));
   }
 
@@ -288,6 +315,9 @@ public final class NodeBuilder {
             options.parts().server().create(options.log()),
             failed);
     open.add("PartitionLogs", () -> logs.stop().get(SHUTDOWN_SECONDS, TimeUnit.SECONDS));
+    if (mark.filter(CopyMark::isMissing).isPresent()) {
+      logs.trustWithoutMark();
+    }
     regionalChains.ifPresent(
         chains ->
             logs.useChainKeys(

@@ -27,7 +27,10 @@ import io.raftlessons.cluster.services.invoker.Discovery;
 import io.raftlessons.cluster.services.invoker.JettyServiceClient;
 import io.raftlessons.cluster.services.machine.WarmUp;
 import io.raftlessons.cluster.state.ClusterMachine;
+import io.raftlessons.membership.DoubtRule;
+import io.raftlessons.runtime.CopyMark;
 import io.raftlessons.runtime.DataDirectory;
+import io.raftlessons.runtime.DirectoryMark;
 import io.raftlessons.runtime.Disk;
 import io.raftlessons.runtime.RealDisk;
 import io.raftlessons.runtime.RealHost;
@@ -136,7 +139,7 @@ final class NodeProcess implements AutoCloseable {
     NodeOptions options = new NodeOptions(config, cluster.fingerprint(), tls);
     options.fileWarning().ifPresent(log::warn);
     try {
-      Disk files = new RealDisk(directory, config.get(Settings.LOG_FSYNC));
+      RealDisk files = new RealDisk(directory, config.get(Settings.LOG_FSYNC));
       Disk disk = new GuardedDisk(files, () -> directoryCheck.get());
       DataDirectory data = open.add(DataDirectory.open(disk, "", cluster.fingerprint(), name));
       progress.begin("starting its threads");
@@ -147,7 +150,9 @@ final class NodeProcess implements AutoCloseable {
 
       progress.begin("reading its logs and snapshots");
       Node.Setup setup = options.node(new RaftParts(students), first, cluster.partitions());
-      NodeBuilder builder = new NodeBuilder(setup, host, network.transport, archive, open);
+      NodeBuilder builder =
+          new NodeBuilder(
+              setup, host, network.transport, archive, Optional.of(doubtRule(files)), open);
       progress.begin("checking its address");
       Optional<String> movedFrom = checkAddresses(builder.raft());
       watchRegistrations(builder.machine());
@@ -184,6 +189,13 @@ final class NodeProcess implements AutoCloseable {
           "%s was written by an older version: 'cluster up' upgrades it".formatted(data));
     }
     return identity;
+  }
+
+  private DoubtRule doubtRule(RealDisk files) throws IOException {
+    String setting = "the setting " + Settings.RECOGNIZE_COPIES.name() + " = false";
+    CopyMark mark = new DirectoryMark(files, config.get(Settings.RECOGNIZE_COPIES), setting);
+    // A node that creates a cluster alone has already searched for one, so only a copy must wait.
+    return new DoubtRule(mark, mark.isCopy() ? network.grpc.maxBackoff() : Duration.ZERO);
   }
 
   private RealHost startThreads(Disk disk) {

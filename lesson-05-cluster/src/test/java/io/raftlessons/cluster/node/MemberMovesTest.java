@@ -64,8 +64,15 @@ class MemberMovesTest {
   @Test
   void nodesWithNewPortsFindEachOtherAndUpdateTheConfiguration() throws Exception {
     Commands before = new Commands(data);
-    StoppedNodes.bootstrap(config(before, 1), identity, 1);
-    StoppedNodes.bootstrap(config(before, 2), identity, 2);
+    try (NodeProcess _ = start(before, 1);
+        NodeProcess _ = start(before, 2);
+        NodeProcess _ = start(before, 3);
+        NodeCalls calls = new NodeCalls(Optional.empty())) {
+      // The first election needs all three nodes.
+      OperatorClient operator =
+          new OperatorClient(identity.fingerprint(), addresses(before), calls);
+      await().atMost(TIMEOUT).ignoreExceptions().until(() -> operator.members(TIMEOUT) != null);
+    }
     Commands now = new Commands(data);
     try (NodeProcess first = start(now, 1);
         NodeProcess second = start(now, 2);

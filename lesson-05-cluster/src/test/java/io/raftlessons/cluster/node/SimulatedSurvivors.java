@@ -9,6 +9,7 @@ import io.raftlessons.cluster.services.invoker.AttemptOptions;
 import io.raftlessons.cluster.services.machine.ReferenceSuspensionRules;
 import io.raftlessons.core.RaftConfig;
 import io.raftlessons.core.StepObserver;
+import io.raftlessons.membership.DoubtRule;
 import io.raftlessons.replication.SegmentedLogStore;
 import io.raftlessons.replication.keyvalue.KeyValueCommands;
 import io.raftlessons.replication.keyvalue.wire.Reply;
@@ -36,6 +37,11 @@ public record SimulatedSurvivors(
   private static final long CALL_NANOS = 3_000_000_000L;
 
   public void start(SimHost host, StepObserver observer, ReachCounters reach) throws IOException {
+    start(host, observer, reach, Optional.empty());
+  }
+
+  void start(SimHost host, StepObserver observer, ReachCounters reach, Optional<DoubtRule> rule)
+      throws IOException {
     DataDirectory.open(host.disk(), "", cluster.fingerprint(), host.id()).close();
     RaftConfig raft = RaftConfig.builder(host.id()).cluster(cluster.fingerprint()).build();
     SnapshotConfig snapshots =
@@ -56,6 +62,7 @@ public record SimulatedSurvivors(
                 host,
                 new SharedTransport(host.transport()),
                 Optional.empty(),
+                rule,
                 new Resources())
             .build(
                 (other, progress) -> SimulatedPartitions.snapshotOf(running.get(other), reach),

@@ -6,6 +6,7 @@ import io.raftlessons.cluster.log.LogConfig;
 import io.raftlessons.cluster.log.LogServer;
 import io.raftlessons.cluster.log.LogStep;
 import io.raftlessons.cluster.log.PartitionLog;
+import io.raftlessons.cluster.log.Segment;
 import io.raftlessons.cluster.log.SegmentOpener.Replaced;
 import io.raftlessons.cluster.log.wire.CopyChange;
 import io.raftlessons.cluster.metadata.Metadata;
@@ -110,6 +111,9 @@ public final class LogNode {
   /** Says whether an operator has accepted the loss of records, and a recovery is running. */
   private volatile BooleanSupplier isRecovering = () -> false;
 
+  /** Whether this node has started without the mark of its directory. */
+  private volatile boolean isUnmarked;
+
   /** The stalled links that the transport has reported at the last {@link #tick}. */
   private List<StalledLink> stalledLinks = List.of();
 
@@ -171,6 +175,14 @@ public final class LogNode {
     isRecovering = recovering;
   }
 
+  /**
+   * Lets the copies of this node count even in segments that name the disk from which its directory
+   * was copied. Call this method before the start, if the directory has no mark.
+   */
+  public void trustWithoutMark() {
+    isUnmarked = true;
+  }
+
   CompletableFuture<CopiesAtStart> copiesAtStart() {
     return copiesAtStart;
   }
@@ -186,6 +198,13 @@ public final class LogNode {
       store.save(HardState.newBuilder().setStorage(fresh).build());
     }
     return store.load().getStorage();
+  }
+
+  /** Gives a disk another id, because it is a copy and may lack acknowledged records (SO-10). */
+  public static void renameCopiedDisk(StableStore store, RandomGenerator random)
+      throws IOException {
+    long renamed = Segment.relativeOf(diskId(store, random), random);
+    store.save(HardState.newBuilder().setStorage(renamed).build());
   }
 
   /**
@@ -472,8 +491,14 @@ public final class LogNode {
         .setTo(to)
         .setCluster(identity.cluster())
         .setStorage(identity.disk())
-        .setSegmentMessage(message.hasStored() ? withState(message) : message)
+        .setSegmentMessage(message.hasStored() ? withState(message) : withMark(message))
         .build();
+  }
+
+  private SegmentMessage withMark(SegmentMessage message) {
+    return isUnmarked && message.hasSealed()
+        ? message.toBuilder().setSealed(message.getSealed().toBuilder().setUnmarked(true)).build()
+        : message;
   }
 
   /** Adds to an answer what the log server does not know. */
