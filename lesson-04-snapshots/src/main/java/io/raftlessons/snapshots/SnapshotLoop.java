@@ -44,8 +44,11 @@ final class SnapshotLoop implements EventLoop {
   public void execute(Runnable task) {
     loop.execute(
         () -> {
-          runUrgent();
-          task.run();
+          try {
+            runUrgent();
+          } finally {
+            task.run(); // A caller or a shutdown may wait for this task.
+          }
         });
   }
 

@@ -343,7 +343,7 @@ final class SnapshotTaker {
       try {
         MachineGuard.write(view.state(), sink, replica::isShutDown);
       } finally {
-        replica.viewWritten(view); // The machine does not wait for the sync.
+        viewWritten(view); // The machine does not wait for the sync.
       }
       return sink.publish();
     }
@@ -353,8 +353,17 @@ final class SnapshotTaker {
     try {
       return store.create(begun(view));
     } catch (Throwable e) {
-      replica.viewWritten(view);
+      viewWritten(view);
       throw e;
+    }
+  }
+
+  private void viewWritten(MachineView view) {
+    try {
+      replica.viewWritten(view);
+    } catch (Throwable notPosted) {
+      replica.fail(notPosted); // The machine would stand still forever.
+      throw notPosted;
     }
   }
 

@@ -184,6 +184,39 @@ class SnapshotPauseTest {
     }
   }
 
+  /** Lets the next attempt to post a task to a loop of this server throw an error. */
+  private void failNextPost(Raft server, String name) {
+    var loop = group.host(server.id()).loop(name);
+    loop.beforePost =
+        () -> {
+          loop.beforePost = () -> {};
+          throw new OutOfMemoryError("on purpose");
+        };
+  }
+
+  @Test
+  void serverStopsIfItCannotEndThePause() throws IOException {
+    Raft leader = start(1);
+    machine.inWriteTo = () -> failNextPost(leader, "apply");
+    assertThatThrownBy(() -> group.await(leader.snapshot())).hasRootCauseMessage("on purpose");
+    var later = leader.apply(ADD);
+    group.run(100);
+    assertThat(later).isCompletedExceptionally();
+  }
+
+  @Test
+  void errorAfterTheWriteDoesNotLoseTheTaskThatWasOvertaken() throws IOException {
+    Raft leader = start(1);
+    var unused = leader.snapshot();
+    run(leader, "snapshot");
+    var listed = leader.snapshots();
+    run(leader, "apply");
+    failNextPost(leader, "callbacks");
+    assertThatThrownBy(() -> run(leader, "snapshot")).hasMessage("on purpose");
+    group.run(100);
+    assertThat(listed).isDone();
+  }
+
   @Test
   void snapshotAndRestoreDoNotWaitForEachOther() throws IOException {
     Raft leader = start(1);
