@@ -80,6 +80,10 @@ tests:
         values: 79x30
       - series: raft_object_state_limit_bytes
         values: 100x30
+      - series: raft_workflows_full_ratio
+        values: 0.79x30
+      - series: raft_finished_workflows_full_ratio
+        values: 0.79x30
       - series: raft_journals_used_bytes
         values: 79x30
       - series: raft_journals_limit_bytes
@@ -401,6 +405,28 @@ tests:
         eval_time: 30m
         exp_samples:
           - {labels: '{alertname="RaftObjectStateNearlyFull"}', value: 1}
+
+  - name: the room for workflows is 80 % full
+    interval: 1m
+    input_series:
+      - series: raft_workflows_full_ratio
+        values: 0.8x30
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="RaftWorkflowsNearlyFull"}', value: 1}
+
+  - name: finished workflows fill 80 % of their part
+    interval: 1m
+    input_series:
+      - series: raft_finished_workflows_full_ratio
+        values: 0.8x30
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="RaftWorkflowsNearlyFull"}', value: 1}
 
   - name: the journals are 80 % full
     interval: 1m

@@ -134,8 +134,16 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "The state of all objects and workflows of {{ $labels.cluster_name }} is {{ $value | humanizePercentage }} full. At 100 %, all calls that add state wait."
+          summary: "The state of all objects of {{ $labels.cluster_name }} is {{ $value | humanizePercentage }} full. At 100 %, all calls that add state to an object wait."
           action: "'cluster doctor' names the services that hold the room. Delete state that you no longer need, or increase the heap of all nodes, one node at a time."
+
+      - alert: RaftWorkflowsNearlyFull
+        expr: max by (cluster_name) (raft_workflows_full_ratio >= 0.8 or raft_finished_workflows_full_ratio >= 0.8)
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The workflows of {{ $labels.cluster_name }} have reached {{ $value | humanizePercentage }} of a limit. At 100 %, no workflow starts, or workflows that add state wait."
+          action: "'cluster doctor' names the workflows and the remedy. Delete the state of finished ones, or increase the heap of all nodes, one node at a time."
 
       - alert: RaftJournalsNearlyFull
         expr: max by (cluster_name) (raft_journals_used_bytes / raft_journals_limit_bytes) >= 0.8

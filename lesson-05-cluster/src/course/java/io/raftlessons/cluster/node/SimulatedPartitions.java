@@ -43,8 +43,9 @@ public final class SimulatedPartitions {
     return new Capacity(
         node,
         new MemoryBudget(heap),
-        new Capacity.State(stateBytes, () -> 0, () -> 0, () -> 0, 1),
-        new KeyCapacity(node, Duration.ofDays(1), () -> 0, Long.MAX_VALUE));
+        new Capacity.State(stateBytes, () -> 0, () -> 0, () -> 0, () -> 0, 1),
+        new KeyCapacity(node, Duration.ofDays(1), () -> 0, Long.MAX_VALUE),
+        0);
   }
 
   /** Reads the newest snapshot of a node, which is null if it is down. */

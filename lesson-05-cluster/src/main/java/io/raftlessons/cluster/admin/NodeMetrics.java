@@ -99,19 +99,23 @@ public final class NodeMetrics implements AutoCloseable {
         () -> node.calls().journals().stalled() ? 1 : 0);
     gauge(
         "raft.object.state.used.bytes",
-        "size of the state of all objects and unfinished workflows",
+        "size of the state of all objects",
         () -> node.calls().state().usedBytes());
     gauge(
         "raft.object.state.limit.bytes",
-        "size of the state of all objects and unfinished workflows from which calls that add state wait",
+        "size of the state of all objects from which calls that add state wait",
         () -> node.calls().state().limitBytes());
     gauge(
         "raft.finished.workflows.full.ratio",
-        "how full the room for the state of finished workflows is; from 1 on, new workflows are refused",
-        () -> node.calls().state().finished().ratio());
+        "how much of their part of the room finished workflows fill; from 1 on, no workflow starts",
+        () -> node.calls().state().workflows().finishedRatio());
+    gauge(
+        "raft.workflows.full.ratio",
+        "how full the room for the state of all workflows is; at 1, workflows that add state wait",
+        () -> node.calls().state().workflows().ratio());
     gauge(
         "raft.blocked.calls",
-        "accepted calls that wait at the limit for state, data, idempotency keys or outputs",
+        "accepted calls that wait at the limit for state, workflows, data, idempotency keys or outputs",
         () -> node.calls().blockedCalls());
     if (node.health().disk().isPresent()) {
       gauge(

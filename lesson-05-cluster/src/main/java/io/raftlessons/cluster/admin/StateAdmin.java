@@ -9,6 +9,7 @@ import io.raftlessons.cluster.services.calls.ServiceCalls.Answers;
 import io.raftlessons.cluster.services.machine.ObjectId;
 import io.raftlessons.cluster.services.machine.VirtualObject;
 import io.raftlessons.cluster.services.protocol.wire.Completion;
+import io.raftlessons.cluster.services.wire.ClearFinished;
 import io.raftlessons.cluster.services.wire.ClearState;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.replication.keyvalue.PersistentMap;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -25,8 +27,9 @@ import tools.jackson.databind.node.StringNode;
 
 /**
  * The part of the admin API for the state of virtual objects and workflows, also of services that
- * are no longer registered: {@code GET /state} and {@code DELETE /state}. The {@code service} and
- * the {@code key} in the query choose objects. Thread-safe.
+ * are no longer registered: {@code GET /state}, {@code DELETE /state} and {@code DELETE
+ * /state/finished}. The {@code service} and the {@code key} in the query choose objects.
+ * Thread-safe.
  */
 final class StateAdmin {
   private static final JsonMapper JSON = JsonMapper.shared();
@@ -40,6 +43,7 @@ final class StateAdmin {
   void configure(JavalinConfig config) {
     config.routes.get("/state", this::show);
     config.routes.delete("/state", this::clear);
+    config.routes.delete("/state/finished", this::clearFinished);
   }
 
   /** Returns the objects that the query chooses, in the order of their ids. */
@@ -105,24 +109,43 @@ final class StateAdmin {
   }
 
   private void clear(Context ctx) {
+    String key = ctx.queryParam("key");
+    ClearState.Builder clear =
+        ClearState.newBuilder().setService(serviceToChange(ctx)).setKey(key == null ? "" : key);
+    delete(ctx, any -> true, ServiceCommand.newBuilder().setClearState(clear));
+  }
+
+  private void clearFinished(Context ctx) {
+    ClearFinished.Builder clear = ClearFinished.newBuilder().setService(serviceToChange(ctx));
+    if (ctx.queryParam("key") != null) {
+      throw new ServiceCallException(
+          400,
+          "this request deletes the state of all finished workflows of a service; omit the key");
+    }
+    delete(
+        ctx,
+        VirtualObject::isFinishedWorkflow,
+        ServiceCommand.newBuilder().setClearFinished(clear));
+  }
+
+  private static String serviceToChange(Context ctx) {
     ServiceAdmin.refusePages(ctx);
     String service = ctx.queryParam("service");
-    String key = ctx.queryParam("key");
     if (service == null) {
       throw new ServiceCallException(400, "add ?service=SERVICE to the path");
     }
-    if (find(ctx).complete().isEmpty()) {
-      ServiceAdmin.requireRegistered(calls, service);
+    return service;
+  }
+
+  /** Appends a command, unless the query chooses none of the objects that the command deletes. */
+  private void delete(
+      Context ctx, Predicate<VirtualObject> isDeleted, ServiceCommand.Builder command) {
+    if (find(ctx).complete().stream().map(Map.Entry::getValue).noneMatch(isDeleted)) {
+      ServiceAdmin.requireRegistered(calls, serviceToChange(ctx));
       AdminServer.json(ctx, ServiceAdmin.unchanged("there is no such state"));
       return;
     }
-    ServiceAdmin.await(
-        calls.append(
-            ServiceCommand.newBuilder()
-                .setClearState(
-                    ClearState.newBuilder().setService(service).setKey(key == null ? "" : key))
-                .build(),
-            ServiceAdmin.TIMEOUT_NANOS));
+    ServiceAdmin.await(calls.append(command.build(), ServiceAdmin.TIMEOUT_NANOS));
     AdminServer.json(ctx, JSON.createObjectNode().put("message", "deleted"));
   }
 }

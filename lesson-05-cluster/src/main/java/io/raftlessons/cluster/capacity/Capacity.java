@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * each heap, so all nodes agree on the limit, even if that member is not running.
  *
  * <p>If every member has room for full journals beside full data, the journals do not count as
- * data. Otherwise both share one room. Finished workflows get the heap that is left beside both;
- * see {@link WorkflowRoom}.
+ * data. Otherwise both share one room. Workflows get the heap that is left beside both; see {@link
+ * WorkflowRoom}.
  *
  * <p>Thread-safe.
  */
@@ -69,12 +69,14 @@ public final class Capacity {
    * @param all returns the bytes of the whole state
    * @param running returns the part of it that is freed when the running calls end
    * @param ended returns the part of it that the ended calls of registered services need
-   * @param finished returns the part of it that the state of finished workflows needs
+   * @param workflows returns the part of it that the state of all workflows needs
+   * @param finished returns the part of {@code workflows} that the finished ones need
    */
   public record State(
       LongSupplier all,
       LongSupplier running,
       LongSupplier ended,
+      LongSupplier workflows,
       LongSupplier finished,
       int partitions) {}
 
@@ -103,6 +105,7 @@ public final class Capacity {
   private final MemberValues heaps;
   private final State state;
   private final KeyCapacity keys;
+  private final long wantedWorkflowBytes;
 
   /** The latest rules that all members know. */
   private volatile RuleLevel level = RuleLevel.INITIAL;
@@ -118,8 +121,12 @@ public final class Capacity {
   /**
    * @param node the name of this node
    * @param memory the budget of this node
+   * @param wantedWorkflowBytes the size that the {@link WorkflowRoom} should have with the base
+   *     heap
    */
-  public Capacity(String node, MemoryBudget memory, State state, KeyCapacity keys) {
+  public Capacity(
+      String node, MemoryBudget memory, State state, KeyCapacity keys, long wantedWorkflowBytes) {
+    this.wantedWorkflowBytes = wantedWorkflowBytes;
     this.node = node;
     this.memory = memory;
     heaps = new MemberValues(HEAPS, all -> MemberHeaps.write(all, node, memory));
@@ -169,12 +176,8 @@ public final class Capacity {
     room.setOutputBytes(outputBytes(left))
         // Running calls do not count here, because they need this room in order to end.
         .setPinnedBytes(outputBytes(FULLEST_FOR_A_WHILE - lasting));
-    long finished = state.finished().getAsLong();
-    if (finished > 0) {
-      double used = lastingRatio();
-      room.setRefuseWorkflows(now.workflows().ratio(finished, used) >= 1)
-          .setRefuseWorkflowsOfHandlers(now.workflows().isFullForHandlers(finished, used));
-    }
+    boolean refusesWorkflows = !now.workflows().admitsStart(state.finished().getAsLong());
+    room.setRefuseWorkflows(refusesWorkflows).setRefuseWorkflowsOfHandlers(refusesWorkflows);
     return level.writeTo(room).build();
   }
 
@@ -183,10 +186,13 @@ public final class Capacity {
   }
 
   /**
-   * Adds the smallest heap to a command for registered services, and whether the cluster is full.
-   * Adds nothing if a member has not published its heap, because that heap may be the smallest.
+   * Adds the limits to a command for registered services. Omits the smallest heap and whether the
+   * cluster is full if a member has not published its heap, because that heap may be the smallest.
    */
   public void describeTo(ServiceCommand.Builder command) {
+    if (command.hasTold()) {
+      command.setWorkflowRoom(workflowRoomBytes());
+    }
     long smallest = smallestHeap();
     if (smallest > 0) {
       command.setHeap(smallest).setFull(isFullForHandlers());
@@ -194,21 +200,18 @@ public final class Capacity {
   }
 
   /**
-   * Returns whether accepted calls must wait. Neither their journals nor the finished workflows
-   * within their room must keep them from ending, as long as the heap holds the state.
+   * Returns whether accepted calls must wait. Their journals must not keep them from ending, as
+   * long as the heap holds the state.
    */
   private boolean isFullForHandlers() {
     Limit now = limit();
     double ratio = ratio();
-    double borrowed = now.workflows().borrowedShare(state.finished().getAsLong());
     if (now.journalsHaveOwnRoom()) {
       // Ended calls keep their least share in a full cluster, and that share holds journals, too.
       double ended = (double) state.ended().getAsLong() / now.bytes();
-      // The heap is budgeted for a full state, so borrowed room cannot extend it any further.
-      return ratio - borrowed - Math.min(ended, LEAST_OUTPUT_SHARE) >= 1
-          || ratio >= MemoryBudget.FULL_FOR_CALLS;
+      return ratio - Math.min(ended, LEAST_OUTPUT_SHARE) >= 1;
     }
-    return ratioWithoutRunningCalls(ratio) - borrowed >= 1 || ratio >= OVERFULL;
+    return ratioWithoutRunningCalls(ratio) >= 1 || ratio >= OVERFULL;
   }
 
   /** Returns the smallest nominal heap in MiB; 0 if a member has not published its heap. */
@@ -266,7 +269,7 @@ public final class Capacity {
         smallest.getValue(),
         smallestHeap,
         journalsHaveOwnRoom,
-        WorkflowRoom.of(smallest.getValue(), spareBytes));
+        WorkflowRoom.of(smallest.getValue(), wantedWorkflowBytes, spareBytes));
   }
 
   /**
@@ -295,25 +298,19 @@ public final class Capacity {
         / now.bytes();
   }
 
-  /** Returns the size of the state without the finished workflows in their own room. */
+  /** Returns the size of the state without the workflows in their own room. */
   private long countedBytes(Limit now) {
-    return stateBytes() - now.workflows().inOwnRoom(state.finished().getAsLong());
+    return stateBytes() - Math.min(state.workflows().getAsLong(), now.workflows().ownBytes());
   }
 
-  /** Returns the bytes of finished workflows that count towards {@link #ratio}. */
+  /** Returns the bytes of workflows that count towards {@link #ratio}. */
   public long workflowBytes() {
-    long finished = state.finished().getAsLong();
-    return finished - limit().workflows().inOwnRoom(finished);
+    return Math.max(0, state.workflows().getAsLong() - limit().workflows().ownBytes());
   }
 
-  /** Returns how full the heap for finished workflows is. From 1 on, new workflows are refused. */
-  public double workflowRatio() {
-    return limit().workflows().ratio(state.finished().getAsLong(), lastingRatio());
-  }
-
-  /** Returns {@link #ratio} without the journals and outputs of calls. */
-  private double lastingRatio() {
-    return ratio() - (double) callBytes() / limit().bytes();
+  /** Returns the size of the {@link WorkflowRoom} in bytes. */
+  public long workflowRoomBytes() {
+    return limit().workflows().bytes();
   }
 
   /** Returns the bytes of the journals and outputs that count towards {@link #ratio}. */

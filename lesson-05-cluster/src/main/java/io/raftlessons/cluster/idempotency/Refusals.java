@@ -14,10 +14,15 @@ public final class Refusals {
       "this call may have been done, but its output is not stored. So many outputs were deleted to"
           + " make room that the cluster cannot tell their ids from unknown ones";
 
+  /** Waiting calls store this text, so it changes only with a rule. */
   public static final String WORKFLOWS_FULL =
       "the state of finished workflows fills its room, so no further workflow can start, and no"
           + " handler that overfills that room. Try again when earlier workflows have expired."
           + " 'cluster doctor' names them, and says what an operator can do";
+
+  public static final String HANDLER_WAITS =
+      "an earlier call of this handler waits for room for the state of workflows, so this call was"
+          + " not done. Try again later. 'cluster doctor' says what an operator can do";
 
   public static final String CLUSTER_FULL =
       "the cluster is at least 100 % full, so this call was not done. Delete data, or restart the"

@@ -41,7 +41,20 @@ final class RegisteredServiceCommands extends BaseCommand {
           @Nullable String key,
       @Option(names = "--clear", description = "Delete this state. No call may use it.")
           boolean clear,
+      @Option(
+              names = "--clear-finished",
+              description =
+                  "Delete the state of the service's finished workflows, and skip the others.")
+          boolean clearFinished,
       @Option(names = "--json", description = PRINT_JSON) boolean json) {
+    if (clearFinished) {
+      if (!"state".equals(what) || service == null || key != null || clear) {
+        throw new CommandException(
+            "the command must be like: cluster services state Orders --clear-finished");
+      }
+      change("DELETE", "/state/finished?" + query("service", service));
+      return;
+    }
     if (what != null || clear) {
       state(what, service, key, clear, json);
       return;

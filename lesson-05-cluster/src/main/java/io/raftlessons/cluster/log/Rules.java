@@ -123,6 +123,15 @@ public final class Rules {
 
     /** A call stores the kind of its last error beside the text. */
     STORES_ERROR_KIND(RuleLevel.V0_20),
+
+    /** The state of all workflows has one room, and does not count towards that of the objects. */
+    WORKFLOW_ROOM(RuleLevel.V0_21),
+
+    /** An operator can delete the state of a service's finished workflows with one command. */
+    CLEARS_FINISHED_WORKFLOWS(RuleLevel.V0_21),
+
+    /** A full cluster runs shared handlers, as far as the journals have room for them. */
+    FULL_CLUSTER_RUNS_SHARED_HANDLERS(RuleLevel.V0_21),
     ;
 
     private final RuleLevel first;

@@ -184,9 +184,11 @@ public final class NodeBuilder {
             () -> machine.heapBytes() + VALUE_BYTES_IN_SNAPSHOT * machine.keys().size(),
             machine.services()::runningBytes,
             machine.services()::endedBytes,
+            machine.services()::workflowBytes,
             machine.services()::finishedBytes,
             division.count());
-    Capacity all = new Capacity(name, setup.memory(), state, keys);
+    Capacity all =
+        new Capacity(name, setup.memory(), state, keys, setup.services().wantedWorkflowBytes());
     machine.watch(Capacity.HEAPS, all::heapsChanged);
     machine.watch(KeyCapacity.RETENTIONS, keys::retentionsChanged);
     return all;

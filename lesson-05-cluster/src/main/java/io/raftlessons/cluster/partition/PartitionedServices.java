@@ -97,7 +97,7 @@ public final class PartitionedServices {
             Place.partitions(partitions.size()).stream().map(machines::at).toList(),
             number -> partitions.get(number).led() != null,
             all::logTime,
-            partitions.get(0).stamps().capacity()::workflowRatio);
+            partitions.get(0).stamps().capacity()::workflowRoomBytes);
     EventLoop loop = host.loop("services");
     List<Group> groups = new ArrayList<>(List.of(group));
     groups.addAll(partitions);

@@ -32,18 +32,16 @@ record RecordStamps(
       ServiceCommand.Builder described =
           service.get().toBuilder().setOthers(machine.services().usageBeside(Place.of(partition)));
       capacity.describeTo(described);
-      if (described.hasInvoke()
-          && machine
-              .services()
-              .overfillsWorkflowRoom(described.getInvoke(), capacity::workflowRatio)) {
-        described.getInvokeBuilder().setStartsWorkflows(true);
+      if (described.hasInvoke() && machine.services().waitsForWorkflowRoom(described.getInvoke())) {
+        described.getInvokeBuilder().setHandlerWaits(true);
       }
       stored = ServiceCommands.encode(described.build());
     }
     Room room = capacity.room(quorumTimeMillis.getAsLong());
     PartitionRecord.Builder record = PartitionRecord.newBuilder();
     if (RuleLevel.of(room) != RuleLevel.V0_4) { // Simulations write that level, which has no room.
-      record.setRoom(service.isPresent() ? withConversion(room) : room);
+      record.setRoom(
+          service.map(one -> withConversion(machine.services().roomFor(one, room))).orElse(room));
     }
     return record
         .setTime(logTimeMillis)

@@ -1,10 +1,13 @@
 package io.raftlessons.cluster.services;
 
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Maps;
 import io.raftlessons.cluster.services.wire.Deployment;
 import io.raftlessons.cluster.services.wire.Handler;
 import io.raftlessons.cluster.services.wire.Service;
 import java.util.Collections;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -37,6 +40,13 @@ public record ServiceDirectory(
       }
     }
     return Optional.empty();
+  }
+
+  /** Returns the names of the services that are workflows. */
+  public Set<String> workflows() {
+    return ImmutableSet.copyOf(
+        Maps.filterValues(services, entry -> entry.service().getType() == Service.Type.WORKFLOW)
+            .keySet());
   }
 
   public boolean isKeyed(String service) {

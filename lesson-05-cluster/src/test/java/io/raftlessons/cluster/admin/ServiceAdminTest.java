@@ -8,6 +8,7 @@ import io.raftlessons.cluster.log.RuleLevel;
 import io.raftlessons.cluster.services.invoker.CannedService;
 import io.raftlessons.cluster.services.machine.LocalPartitions;
 import io.raftlessons.cluster.services.machine.ServiceMessages;
+import io.raftlessons.cluster.services.protocol.Frame;
 import io.raftlessons.cluster.services.wire.Deployment;
 import io.raftlessons.cluster.services.wire.Handler;
 import io.raftlessons.cluster.services.wire.Service;
@@ -366,6 +367,26 @@ class ServiceAdminTest {
     assertThat(send("DELETE", "/state?service=Visits", "").statusCode()).isEqualTo(200);
     assertThat(send("GET", "/state", "").body()).doesNotContain("Visits");
     assertThat(send("DELETE", "/deployments/dp_1", "").statusCode()).isEqualTo(202);
+  }
+
+  @Test
+  void stateOfFinishedWorkflowsIsDeletedOnceAllMembersKnowTheCommand() throws Exception {
+    Service.Builder order = Service.newBuilder().setName("Order").setType(Service.Type.WORKFLOW);
+    order.addHandlersBuilder().setName("run").setType(Handler.Type.WORKFLOW);
+    partitions.register(Deployment.newBuilder().setId("dp_1").addServices(order).build());
+    RuleLevel.V0_20.writeTo(partitions.room).setRetention(60_000);
+    Frame paid = ServiceMessages.setState("status", "paid");
+    partitions.says(partitions.call("Order/open/run", ""), paid);
+    String finished = partitions.call("Order/done/run", "");
+    partitions.says(finished, paid, ServiceMessages.output(""), ServiceMessages.END);
+    String path = "/state/finished?service=Order";
+
+    assertThat(send("DELETE", path, "").body()).contains("needs version 0.21 on all members");
+    RuleLevel.LATEST.writeTo(partitions.room);
+    assertThat(send("DELETE", path + "&key=done", "").statusCode()).isEqualTo(400);
+    assertThat(send("DELETE", path, "").body()).contains("deleted");
+    assertThat(send("GET", "/state", "").body()).contains("open").doesNotContain("done");
+    assertThat(send("DELETE", path, "").body()).contains("there is no such state");
   }
 
   @Test

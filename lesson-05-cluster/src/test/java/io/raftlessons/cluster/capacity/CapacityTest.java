@@ -8,6 +8,7 @@ import io.raftlessons.cluster.log.RuleLevel;
 import io.raftlessons.cluster.log.wire.Room;
 import io.raftlessons.cluster.metadata.Metadata;
 import io.raftlessons.cluster.router.VirtualLoop;
+import io.raftlessons.cluster.services.machine.Limits;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,6 +35,7 @@ class CapacityTest {
   private long running;
   private long ended;
   private long finished;
+  private long unfinished;
   private final VirtualLoop loop = new VirtualLoop();
   private final Group group = new Group();
   private Collection<String> members = List.of("node-1", "node-2", "node-3");
@@ -49,12 +51,14 @@ class CapacityTest {
             name,
             memory,
             new Capacity.State(
-                () -> data + running + ended + finished,
+                () -> data + running + ended + finished + unfinished,
                 () -> running,
                 () -> ended,
+                () -> finished + unfinished,
                 () -> finished,
                 1),
-            new KeyCapacity(name, Duration.ofDays(1), () -> 0, Long.MAX_VALUE));
+            new KeyCapacity(name, Duration.ofDays(1), () -> 0, Long.MAX_VALUE),
+            Limits.defaults().wantedWorkflowBytes());
     capacity.publish(group, () -> members, loop);
     loop.advance(Duration.ofSeconds(5).toNanos());
     return capacity;
@@ -96,57 +100,56 @@ class CapacityTest {
   }
 
   @Test
-  void finishedWorkflowsTakeNoRoomFromAnythingElseWithAutomaticHeaps() {
+  void workflowsInTheSpareHeapTakeNoRoomFromAnythingElse() {
     Capacity capacity = clusterWith(AUTOMATIC);
     data = AUTOMATIC.data() - MIB;
     Room withoutWorkflows = roomOf(capacity);
     finished = 108 * MIB - 1;
+    unfinished = 25 * MIB;
     assertThat(roomOf(capacity)).isEqualTo(withoutWorkflows);
     assertThat(stopsHandlers(capacity)).isFalse();
     assertThat(capacity.workflowBytes()).isZero();
   }
 
   @ParameterizedTest
-  @CsvSource({"0, 48", "40, 32", "60, 12", "85, 4"})
-  void newWorkflowsAreRefusedBeforeTheyFillAHeapWithASize(long otherData, long fitting) {
+  @CsvSource({"648, 48", "1041, 115", "1231, 135", "1240, 137"})
+  void automaticHeapMakesUpTheRoomForWorkflowsFromHalfOfTheData(long heap, long room) {
+    Capacity capacity = node(1, MemoryBudget.automatic(heap * MIB));
+    assertThat(capacity.workflowRoomBytes() / MIB).isEqualTo(room);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, 40, 85})
+  void noWorkflowStartsFromEightyPercentOfTheRoomOnWhateverElseIsStored(long otherData) {
     Capacity capacity = clusterWith(new MemoryBudget(256 * MIB));
     data = otherData * MIB;
-    ended = 4 * MIB;
-    finished = fitting * MIB;
+    unfinished = 9 * MIB;
+    finished = capacity.workflowRoomBytes() * 79 / 100;
     assertThat(roomOf(capacity).getRefuseWorkflows()).isFalse();
-    finished += MIB;
+    assertThat(roomOf(capacity).getRefuseWorkflowsOfHandlers()).isFalse();
+    finished = capacity.workflowRoomBytes() * 81 / 100;
     assertThat(roomOf(capacity).getRefuseWorkflows()).isTrue();
-    assertThat(roomOf(capacity).getRefuseData()).isFalse();
+    assertThat(roomOf(capacity).getRefuseWorkflowsOfHandlers()).isTrue();
   }
 
   @Test
-  void acceptedCallsDoNotWaitForTheHeapThatFinishedWorkflowsHaveBorrowed() {
+  void fullRoomForWorkflowsFillsHalfOfAHeapWithASize() {
     Capacity capacity = clusterWith(new MemoryBudget(256 * MIB));
-    finished = 40 * MIB;
-    data = 97 * MIB;
+    data = 0;
+    unfinished = capacity.workflowRoomBytes();
+    assertThat(capacity.ratio()).isBetween(0.499, 0.5);
+    data = unfinished - MIB;
     assertThat(stopsHandlers(capacity)).isFalse();
-    data += MIB;
+    data += 2 * MIB;
     assertThat(stopsHandlers(capacity)).isTrue();
   }
 
   @ParameterizedTest
-  @CsvSource({"0", "30", "45", "55", "70", "80"})
-  void handlersWaitToStartWorkflowsFromNinetyPercentOfAHeapWithASizeOn(int otherPercent) {
-    MemoryBudget sized = new MemoryBudget(256 * MIB);
-    Capacity capacity = clusterWith(sized);
-    data = sized.data() * otherPercent / 100;
-    finished = sized.data() * 89 / 100 - data;
-    assertThat(roomOf(capacity).getRefuseWorkflowsOfHandlers()).isFalse();
-    finished = sized.data() * 91 / 100 - data;
-    assertThat(roomOf(capacity).getRefuseWorkflowsOfHandlers()).isTrue();
-  }
-
-  @ParameterizedTest
   @ValueSource(longs = {648, 800, 965, 1015, 1100, 1231})
-  void automaticHeapHoldsTheLargestStateWithFinishedWorkflowsTwice(long heap) {
+  void automaticHeapHoldsTheLargestStateWithItsWorkflowsTwice(long heap) {
     MemoryBudget memory = MemoryBudget.automatic(heap * MIB);
     Capacity capacity = clusterWith(memory);
-    finished = memory.finishedWorkflows();
+    finished = capacity.workflowRoomBytes();
     running = memory.fullJournals();
     data = 0;
     while (!stopsHandlers(capacity)) {
@@ -161,18 +164,6 @@ class CapacityTest {
   void publishedMaximumIsOneThatVersion019TakesForAnAutomaticHeap() {
     clusterWith(AUTOMATIC);
     assertThat(group.value()).contains("\"node-3/max\":" + 1024 * MIB);
-  }
-
-  @Test
-  void handlersWaitToStartWorkflowsOnlyWhenTheseAreAboutToFillTheCluster() {
-    Capacity capacity = clusterWith(AUTOMATIC);
-    data = 0;
-    finished = (108 + 139) * MIB;
-    assertThat(roomOf(capacity).getRefuseWorkflowsOfHandlers()).isFalse();
-    finished += MIB;
-    assertThat(roomOf(capacity).getRefuseWorkflowsOfHandlers()).isTrue();
-    assertThat(roomOf(capacity).getRefuseData()).isFalse();
-    assertThat(stopsHandlers(capacity)).isFalse();
   }
 
   @Test

@@ -25,8 +25,10 @@ class KeyCapacityTest {
       new Capacity(
           "node-1",
           new MemoryBudget(247 * MIB),
-          new Capacity.State(() -> data + running + ended, () -> running, () -> ended, () -> 0, 3),
-          keys);
+          new Capacity.State(
+              () -> data + running + ended, () -> running, () -> ended, () -> 0, () -> 0, 3),
+          keys,
+          0);
 
   private Room room() {
     capacity.use(RuleLevel.LATEST);
@@ -78,8 +80,9 @@ class KeyCapacityTest {
   @ParameterizedTest
   @ValueSource(longs = {48, 64, 100, 247, 4_096})
   void endedCallsLeaveTheWholeRoomForKeysAndCauseNoWarningWithAnyHeap(long heap) {
-    Capacity.State state = new Capacity.State(() -> ended, () -> 0, () -> ended, () -> 0, 3);
-    Capacity sized = new Capacity("node-1", new MemoryBudget(heap * MIB), state, keys);
+    Capacity.State state =
+        new Capacity.State(() -> ended, () -> 0, () -> ended, () -> 0, () -> 0, 3);
+    Capacity sized = new Capacity("node-1", new MemoryBudget(heap * MIB), state, keys, 0);
     for (count = 0; sized.keyRatio() < 1; count += 20 * heap) {
       ended = sized.room(1).getOutputBytes();
       assertThat(sized.ratio()).as("with %s keys", count).isBetween(0.7, 0.76);

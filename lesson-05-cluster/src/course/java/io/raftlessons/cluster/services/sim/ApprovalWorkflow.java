@@ -5,7 +5,7 @@ import io.raftlessons.cluster.services.sim.HandlerContext.Cancelled;
 import io.raftlessons.sim.Violation;
 import java.util.List;
 
-/** The workflow of the {@link RetentionCheck}. It has one value and one promise. */
+/** The workflow of the {@link RetentionCheck}. It has a status, a document and a promise. */
 final class ApprovalWorkflow {
   static final String SERVICE = "Approval";
 
@@ -24,6 +24,9 @@ final class ApprovalWorkflow {
   private static final String STATUS = "status";
   private static final String DECISION = "decision";
 
+  /** The last value that a run sets. Three of them fill the room of {@link RunLimits#expiring}. */
+  private static final String DOCUMENT = "x".repeat(2_000);
+
   private ApprovalWorkflow() {}
 
   /** Runs a handler and returns its output. */
@@ -31,6 +34,7 @@ final class ApprovalWorkflow {
     try {
       if (handler.equals(PAY)) {
         context.set(STATUS, PAID);
+        context.set("document", DOCUMENT);
       } else if (handler.equals(DECIDE)) {
         context.await(context.completePromise(DECISION, input));
       }

@@ -137,6 +137,9 @@ final class RetentionCheck {
         decide();
       } else if (choice >= 6 && !outputs.isEmpty()) {
         attach(outputs.get(random.nextInt(outputs.size())));
+      } else if (choice == 5 && limits.evictsOutputs()) {
+        // A partition that lacks room for evicted ids cannot tell this id from one of them.
+        attach(new Kept(requests.newId(ApprovalWorkflow.SERVICE, key), "", 0));
       } else {
         look();
       }
@@ -249,6 +252,8 @@ final class RetentionCheck {
     String reason = String.valueOf(refusal.getMessage());
     if (reason.equals(Refusals.WORKFLOWS_FULL)) {
       world.reach().count("retention: new workflow is refused");
+    } else if (reason.equals(Refusals.HANDLER_WAITS)) {
+      world.reach().count("retention: call of a waiting handler is refused");
     } else if (refusal.httpStatus() == 410 && limits.evictsOutputs()) {
       boolean isKnown = reason.equals(Refusals.OUTPUT_DELETED);
       world.reach().count("retention: status 410 for " + (isKnown ? "a known id" : "any id"));

@@ -33,7 +33,8 @@ record RunLimits(AttemptOptions attempts, SendWindows.Sizes windows, Limits serv
             usual.maxMessageBytes(),
             usual.maxKeyLength(),
             usual.maxObjectBytes(),
-            random.chance(0.5) ? random.between(1_500, 3_000) : usual.maxStateBytes(),
+            // One document fits beside all unfinished workflows, or these could wait for ever.
+            random.chance(0.5) ? random.between(4_400, 5_000) : usual.maxStateBytes(),
             usual.maxJournalEntries(),
             usual.maxJournalBytes(),
             random.chance(0.7) ? random.between(1_000, 5_000) : usual.maxOutputBytes(),

@@ -34,6 +34,7 @@ final class ServiceChecks {
   private final AcceptanceCheck acceptance;
   private final ProgramFailures failures;
   private final RaisedLimitsCheck raisedLimits;
+  private final WorkflowRoomCheck workflowRoom;
 
   /** Hashes of the results and of the invocations, by log index. */
   private final Map<Long, Integer> hashes = new TreeMap<>();
@@ -63,6 +64,7 @@ final class ServiceChecks {
     order = new ObjectOrderCheck(reach);
     approvals = new ApprovalCheck(reach);
     raisedLimits = new RaisedLimitsCheck(limits, reach);
+    workflowRoom = new WorkflowRoomCheck(reach);
   }
 
   long logTimeMillis() {
@@ -101,6 +103,7 @@ final class ServiceChecks {
       acceptance.check(running);
       approvals.check(command, reply, machine.rules(), running);
       raisedLimits.check(reply, machine, running);
+      workflowRoom.check(command, reply, machine);
       running.forEach(call -> countLimits(command, call.state()));
       failures.observe(machine);
       forgetEnded(command, reply, running, machine);
@@ -134,6 +137,10 @@ final class ServiceChecks {
     if (state.getFailures() > before.getFailures()
         && ErrorKinds.of(state) == ErrorKind.OBJECT_STATE_FULL) {
       reach.count("full: handler waits for room for state");
+    }
+    if (state.getFailures() > before.getFailures()
+        && ErrorKinds.of(state) == ErrorKind.WORKFLOWS_FULL) {
+      reach.count("full: handler waits for room for workflows");
     }
     if (before.getMissing() > 0
         && state.getWorkflow()

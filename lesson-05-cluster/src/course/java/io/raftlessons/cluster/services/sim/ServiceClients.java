@@ -394,7 +394,7 @@ final class ServiceClients {
     String limit =
         switch (reason) {
           case Refusals.KEYS_FULL -> "the keys";
-          case Refusals.WORKFLOWS_FULL -> "finished workflows";
+          case Refusals.WORKFLOWS_FULL, Refusals.HANDLER_WAITS -> "workflows";
           default -> reason.contains("journals") ? "the journals" : "a window";
         };
     world.reach().count("full: call refused by " + limit);

@@ -65,8 +65,8 @@ import java.util.stream.Stream;
  * although half of these runs lack slots or file descriptors, and a quarter have a short inactivity
  * timeout. The runs that lack slots or file descriptors end with the {@link AbandonedClosureCheck}.
  * Two other seeds in eight have tiny {@link RunLimits}. A quarter of those begin with the rules of
- * version 0.16, whose limits rise during the calls. One seed in 16 has retentions of a few seconds,
- * and only the clients of the {@link RetentionCheck}.
+ * version 0.16, whose limits rise during the calls, and some with those of 0.20. One seed in 16 has
+ * retentions of a few seconds, and only the clients of the {@link RetentionCheck}.
  */
 public final class ServicesScenario implements Scenario {
   private static final long MILLI = 1_000_000;
@@ -136,9 +136,15 @@ public final class ServicesScenario implements Scenario {
       partitions = (int) random.between(2, 3);
       isTiny = Math.floorMod(seed, 4) == 2;
       boolean raisesLimits = Math.floorMod(seed, 16) == 14;
-      oldRules = raisesLimits ? RuleLevel.V0_9 : RuleLevel.V0_7;
       boolean isUpgraded = raisesLimits || (isTiny && random.chance(0.4));
-      oldRulesUntil = isUpgraded ? random.between(500, 1_500) * MILLI : 0;
+      if (!isUpgraded && Math.floorMod(seed, 32) == 22) {
+        // Under these rules, running workflows compete with objects for the limit for state.
+        oldRules = RuleLevel.V0_20;
+        oldRulesUntil = 2_000 * MILLI;
+      } else {
+        oldRules = raisesLimits ? RuleLevel.V0_9 : RuleLevel.V0_7;
+        oldRulesUntil = isUpgraded ? random.between(500, 1_500) * MILLI : 0;
+      }
       Limits.Earlier earlier =
           raisesLimits ? RunLimits.tinyEarlier(random) : Limits.Earlier.RELEASED;
       if (isTiny) {

@@ -66,8 +66,8 @@ final class CommandAppender {
       this.group = group;
       this.command = command;
       bytes = ServiceCommands.encode(command);
-      // All partitions get a ClearState, so a refusal of one does not show that nothing was done.
-      perhapsAppended = command.hasClearState();
+      // All partitions get these commands, so a refusal of one does not show that nothing was done.
+      perhapsAppended = command.hasClearState() || command.hasClearFinished();
     }
 
     void start(long timeoutNanos) {

@@ -157,7 +157,10 @@ final class Attempts {
     List<Frame> complete = decoder.take(more);
     if (!decoder.rest().equals(partial)) {
       if (decoder.rest().size() > partial.size()) {
-        objects.requireNotFull();
+        if (!(invocation.isShared()
+            && invocations.rules().has(Rule.FULL_CLUSTER_RUNS_SHARED_HANDLERS))) {
+          objects.requireNotFull();
+        }
         int size = decoder.rest().size();
         invocations.requireRoom(Use.STEP, invocation, size, size - partial.size());
       }

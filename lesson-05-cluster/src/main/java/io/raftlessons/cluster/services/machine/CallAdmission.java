@@ -61,25 +61,28 @@ final class CallAdmission {
 
   /** Returns whether a client's call may let a waiting call continue, and so free its journal. */
   private boolean isApproval(Invoke call) {
+    // Approvals get the keys that are kept for handlers only while calls need to end to make room.
+    boolean isFull =
+        invocations.room().getRefuseCalls()
+            || !table.journals().admitsClient(Allowance.SMALL_BYTES);
+    return isShared(call)
+        && !wouldWaitForWorkflowRoom(call)
+        && table.allowance().hasCall(new ObjectId(call.getService(), call.getKey()))
+        && (isFull || !(invocations.room().getRefuseKeys() && hasKey(call)))
+        && !lacksRoomForKey(call)
+        && (!call.getSend() || table.admitsSend());
+  }
+
+  private boolean isShared(Invoke call) {
     Entry entry = deployments.directory().services().get(call.getService());
     Optional<Handler> handler =
         deployments.directory().handler(call.getService(), call.getHandler());
     if (entry == null || handler.isEmpty()) {
       return false;
     }
-    boolean isShared =
-        entry.service().getType() == Service.Type.WORKFLOW
-            ? handler.get().getType() != Handler.Type.WORKFLOW
-            : handler.get().getType() == Handler.Type.SHARED;
-    // Approvals get the keys that are kept for handlers only while calls need to end to make room.
-    boolean isFull =
-        invocations.room().getRefuseCalls()
-            || !table.journals().admitsClient(Allowance.SMALL_BYTES);
-    return isShared
-        && table.allowance().hasCall(new ObjectId(call.getService(), call.getKey()))
-        && (isFull || !(invocations.room().getRefuseKeys() && hasKey(call)))
-        && !lacksRoomForKey(call)
-        && (!call.getSend() || table.admitsSend());
+    return entry.service().getType() == Service.Type.WORKFLOW
+        ? handler.get().getType() != Handler.Type.WORKFLOW
+        : handler.get().getType() == Handler.Type.SHARED;
   }
 
   /** Opens the {@link Allowance} for a new call, and returns false if the call does not fit. */
@@ -94,12 +97,14 @@ final class CallAdmission {
       return invoke(call, bytes -> journals.admitsMessage(bytes, true, false));
     }
     ServiceReply refusal;
-    if (invocations.room().getRefuseCalls()) {
+    if (invocations.room().getRefuseCalls() && !runsInFullCluster(call)) {
       refusal = Replies.refused(ServiceReply.Status.FULL, Refusals.CLUSTER_FULL);
     } else if (invocations.room().getRefuseKeys() && hasKey(call)) {
       refusal = Replies.refused(ServiceReply.Status.BUSY, Refusals.KEYS_FULL);
-    } else if (lacksRoomForWorkflows() && (isWorkflow(call) || call.getStartsWorkflows())) {
+    } else if (lacksRoomForWorkflows() && (isWorkflow(call) || call.getHandlerWaits())) {
       refusal = Replies.refused(ServiceReply.Status.BUSY, Refusals.WORKFLOWS_FULL);
+    } else if (wouldWaitForWorkflowRoom(call)) {
+      refusal = Replies.refused(ServiceReply.Status.BUSY, Refusals.HANDLER_WAITS);
     } else if (call.getSend() && !table.admitsSend()) {
       refusal = Replies.refused(ServiceReply.Status.BUSY, PINNED_FULL);
     } else {
@@ -110,9 +115,21 @@ final class CallAdmission {
     return planned.getCreated() ? refusal : planned;
   }
 
+  /** Returns whether a call is for a shared handler, which is how clients read stored state. */
+  private boolean runsInFullCluster(Invoke call) {
+    return invocations.rules().has(Rule.FULL_CLUSTER_RUNS_SHARED_HANDLERS)
+        && !call.getKey().isEmpty()
+        && isShared(call);
+  }
+
   /** Returns whether the finished workflows have reached their limit. */
-  boolean lacksRoomForWorkflows() {
-    return !objects.admitsWorkflow() || invocations.room().getRefuseWorkflows();
+  private boolean lacksRoomForWorkflows() {
+    return invocations.room().getRefuseWorkflows() || objects.reachesEarlierFinishedLimit();
+  }
+
+  /** Returns whether a client's call would only add to the waiting calls of its handler. */
+  private boolean wouldWaitForWorkflowRoom(Invoke call) {
+    return call.getHandlerWaits() && invocations.rules().has(Rule.WORKFLOW_ROOM);
   }
 
   /** Returns whether a handler must wait before it makes this new call. */
@@ -264,12 +281,6 @@ final class CallAdmission {
   /** See {@link ServiceMachine#acceptance}. */
   Acceptance acceptance(Invoke call) {
     return inputs.acceptance(call.getId(), keyOf(call));
-  }
-
-  /** See {@link ServiceMachine#knowsKeyOf}. */
-  boolean knowsKeyOf(Invoke call) {
-    CallKey key = keyOf(call);
-    return key != null && table.find(key) != null;
   }
 
   private @Nullable CallKey keyOf(Invoke call) {

@@ -41,14 +41,8 @@ final class Commands {
   private final Invocations invocations;
   private final InvocationTable table;
   private final Messages messages;
-  private final WorkflowStarters starters;
 
-  Commands(
-      LimitChecks limits,
-      VirtualObjects objects,
-      Invocations invocations,
-      WorkflowStarters starters) {
-    this.starters = starters;
+  Commands(LimitChecks limits, VirtualObjects objects, Invocations invocations) {
     this.limits = limits;
     this.objects = objects;
     this.invocations = invocations;
@@ -313,11 +307,8 @@ final class Commands {
       throw RefusedCommandException.lacksRoom(SharedLimit.IDEMPOTENCY_KEYS, Refusals.KEYS_FULL);
     }
     boolean isWorkflow = invocations.admission().isWorkflow(call);
-    starters.called(
-        caller.state(), call, isWorkflow && invocations.admission().lacksRoomForWorkflows());
     if (planned.getCreated() && isWorkflow && invocations.room().getRefuseWorkflowsOfHandlers()) {
-      throw RefusedCommandException.lacksRoom(
-          SharedLimit.FINISHED_WORKFLOWS, Refusals.WORKFLOWS_FULL);
+      throw RefusedCommandException.lacksRoom(SharedLimit.WORKFLOWS, Refusals.WORKFLOWS_FULL);
     }
     Waiter idWaiter = Waits.waiter(caller.id(), idCompletion, MessageType.CALL_INVOCATION_ID);
     storeAndSend(caller, command, message.setCall(call).setIdWaiter(idWaiter));

@@ -6,6 +6,7 @@ import io.raftlessons.cluster.log.Rules.Rule;
 import io.raftlessons.cluster.services.machine.Allowance.Use;
 import io.raftlessons.cluster.services.machine.wire.InvocationState;
 import io.raftlessons.cluster.services.protocol.wire.Signal;
+import io.raftlessons.cluster.services.wire.ClearFinished;
 import io.raftlessons.cluster.services.wire.ClearState;
 import io.raftlessons.cluster.services.wire.Control;
 import io.raftlessons.cluster.services.wire.Control.Action;
@@ -103,6 +104,15 @@ final class ControlCommands {
       }
     }
     cleared.forEach(remove);
+    return Replies.OK;
+  }
+
+  ServiceReply clearFinished(ClearFinished command) {
+    if (!invocations.rules().has(Rule.CLEARS_FINISHED_WORKFLOWS)) {
+      return Replies.refused(
+          Status.CONFLICT, "this command needs version 0.21 on all members; upgrade them first");
+    }
+    objects.removeFinished(command.getService());
     return Replies.OK;
   }
 

@@ -92,6 +92,11 @@ public record Invocation(InvocationState state, Journal journal) {
     return status() == Status.READY || status() == Status.SUSPENDED;
   }
 
+  /** Returns whether this is the call of a shared handler of an object or a workflow. */
+  boolean isShared() {
+    return !state.getKey().isEmpty() && !state.getExclusive() && !state.getWorkflow();
+  }
+
   boolean holdsLock() {
     return state.getExclusive() && hasBegun();
   }

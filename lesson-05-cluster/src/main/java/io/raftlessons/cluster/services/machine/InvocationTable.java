@@ -2,6 +2,8 @@ package io.raftlessons.cluster.services.machine;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.Multiset;
+import com.google.common.collect.TreeMultiset;
 import io.raftlessons.cluster.services.machine.wire.EndedInvocation;
 import io.raftlessons.cluster.services.machine.wire.InvocationState;
 import io.raftlessons.cluster.services.machine.wire.InvocationState.Status;
@@ -56,6 +58,9 @@ final class InvocationTable {
 
   /** The ids of the running invocations that wait for parts of their inputs. */
   private final Set<String> incomplete = new TreeSet<>();
+
+  /** {@code SERVICE/HANDLER} for each call that waits at {@link SharedLimit#WORKFLOWS}. */
+  private final Multiset<String> waitingHandlers = TreeMultiset.create();
 
   private PersistentMap<String, EndedInvocation> ended = PersistentMap.empty();
 
@@ -133,6 +138,17 @@ final class InvocationTable {
     if (!object.key().isEmpty() && callsByObject.merge(object, change, Integer::sum) == 0) {
       callsByObject.remove(object);
     }
+  }
+
+  private void countWaiting(Invocation call, int change) {
+    if (!call.isPaused() && SharedLimit.WORKFLOWS.blocks(call)) {
+      String handler = call.state().getService() + "/" + call.state().getHandler();
+      waitingHandlers.setCount(handler, waitingHandlers.count(handler) + change);
+    }
+  }
+
+  Set<String> waitingHandlers() {
+    return waitingHandlers.elementSet();
   }
 
   Set<String> incomplete() {
@@ -216,10 +232,12 @@ final class InvocationTable {
     Invocation invocation = allowance.charge(old, changed);
     if (old != null) {
       journals.remove(old);
+      countWaiting(old, -1);
     } else if (!invocation.state().getProvisional()) {
       countCall(invocation.object(), 1);
     }
     journals.add(invocation);
+    countWaiting(invocation, 1);
     running = running.with(invocation.id(), invocation);
     if (invocation.state().getMissing() > 0) {
       incomplete.add(invocation.id());
@@ -233,7 +251,9 @@ final class InvocationTable {
   }
 
   void remove(Invocation invocation) {
-    allowance.release(requireNonNull(running.get(invocation.id())));
+    Invocation stored = requireNonNull(running.get(invocation.id()));
+    allowance.release(stored);
+    countWaiting(stored, -1);
     running = running.without(invocation.id());
     incomplete.remove(invocation.id());
     journals.remove(invocation);

@@ -19,7 +19,7 @@ import java.time.Duration;
  *     added for each entry
  * @param maxStateBytes the most bytes of state and promises of all objects and workflows, with
  *     their keys and 128 added for each object. From version {@link #RETAINING} on, finished
- *     workflows count towards {@link #maxFinishedBytes} instead
+ *     workflows do not count, and with {@link Rule#WORKFLOW_ROOM} no workflow does
  * @param maxJournalEntries the most journal entries of one invocation
  * @param maxJournalBytes the total size of the journals of all invocations that have not ended. See
  *     {@link JournalRoom} for who may use how much of it
@@ -172,10 +172,23 @@ public record Limits(
 
   /**
    * Returns how much the state of all finished workflows may take before clients can start no
-   * further workflow, in bytes. All replicas must compute the same.
+   * further workflow, in bytes. Only records without {@link Rule#WORKFLOW_ROOM} have this limit.
    */
   long maxFinishedBytes() {
     return maxStateBytes - maxStateBytes / 4;
+  }
+
+  /**
+   * Returns the heap that the state of all workflows should get, in bytes. By default, that is
+   * about what the largest automatic heap has to spare.
+   */
+  public long wantedWorkflowBytes() {
+    return 2 * maxStateBytes - maxStateBytes / 8;
+  }
+
+  /** Returns the limit for the state in one partition, if the others have this many bytes. */
+  long stateShare(int partitions, long othersBytes) {
+    return part(maxStateBytes, partitions, othersBytes);
   }
 
   /**
@@ -197,7 +210,6 @@ public record Limits(
    * @param spared the number of outputs that stay even if they exceed the limit
    */
   record Share(
-      long state,
       long journals,
       long outputs,
       long messages,
@@ -207,7 +219,7 @@ public record Limits(
       int spared) {
     /** Returns the limits for a cluster that needs most of the outputs' room for its data. */
     Share withFewOutputs() {
-      return new Share(state, journals, outputs / 4, messages, clients, pinned, histories, spared);
+      return new Share(journals, outputs / 4, messages, clients, pinned, histories, spared);
     }
 
     /**
@@ -217,7 +229,6 @@ public record Limits(
     Share within(Room room, int partitions, Usage others) {
       long fifth = room.getOutputBytes() / 5;
       return new Share(
-          state,
           journals,
           Math.min(outputs, part(4 * fifth, partitions, others.getOutputs())),
           messages,
@@ -241,7 +252,6 @@ public record Limits(
   Share share(int partitions, Usage others) {
     long journals = maxJournalBytes - others.getJournals() - others.getOutboxes();
     return new Share(
-        part(maxStateBytes, partitions, others.getState()),
         Math.max(maxJournalBytes / partitions, journals),
         part(maxOutputBytes, partitions, others.getOutputs()),
         journals,

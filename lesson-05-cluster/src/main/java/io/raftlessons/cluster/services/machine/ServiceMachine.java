@@ -30,6 +30,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The replicated state of registered services in one partition: invocations with their journals,
@@ -43,7 +44,6 @@ import java.util.Optional;
 public final class ServiceMachine {
   private final Limits newestLimits;
   private final SuspensionRules rules;
-  private final WorkflowStarters starters;
   private final List<ServiceEvent> events = new ArrayList<>();
 
   /** The time in the last {@link ServiceEvent.NextDue}; -1 if the next timer must be reported. */
@@ -79,12 +79,6 @@ public final class ServiceMachine {
    * @param rules the reference's or a student's
    */
   public ServiceMachine(Limits limits, SuspensionRules rules) {
-    this(limits, rules, new WorkflowStarters(call -> false));
-  }
-
-  /** Creates a machine that reports the calls of its handlers to the starters of its node. */
-  ServiceMachine(Limits limits, SuspensionRules rules, WorkflowStarters starters) {
-    this.starters = starters;
     newestLimits = limits;
     this.rules = rules;
     install(MachineState.EMPTY);
@@ -102,10 +96,10 @@ public final class ServiceMachine {
     placement = state.placement();
     place = state.place();
     deployments = new Deployments(state.directory());
-    objects = new VirtualObjects(limits, state.objects());
+    objects = new VirtualObjects(limits, state);
     invocations = new Invocations(limits, deployments, objects, events::add, rules, state);
     LimitChecks checks = new LimitChecks(limits, invocations, events::add);
-    Commands commands = new Commands(checks, objects, invocations, starters);
+    Commands commands = new Commands(checks, objects, invocations);
     attempts = new Attempts(checks, deployments, objects, invocations, commands);
     registry = new DeploymentRegistry(limits, placement, deployments, invocations);
     controls = new ControlCommands(limits, deployments, objects, invocations);
@@ -182,6 +176,7 @@ public final class ServiceMachine {
       case KILL -> controls.kill(command.getKill().getId());
       case CONTROL -> controls.control(command.getControl());
       case CLEAR_STATE -> controls.clear(command.getClearState(), objects::remove);
+      case CLEAR_FINISHED -> controls.clearFinished(command.getClearFinished());
       case DIVIDE -> Replies.OK; // ServiceMachines has carried it out.
       case RECEIVE -> {
         received.forEach(this::deliver);
@@ -201,7 +196,8 @@ public final class ServiceMachine {
     invocations.limit(share, room);
     invocations.table().journals().limit(share, command.getOthers(), invocations.rules());
     invocations.table().allowance().limit(command.getOthers(), invocations.rules());
-    objects.limit(share, command.getOthers(), command.getFull());
+    objects.follow(directory());
+    objects.limit(command, invocations.rules());
   }
 
   private Limits.Share share(Usage others, Room room) {
@@ -343,11 +339,6 @@ public final class ServiceMachine {
     return invocations.admission().acceptance(call);
   }
 
-  /** Returns whether the idempotency key or the workflow of a call has an invocation here. */
-  boolean knowsKeyOf(Invoke call) {
-    return invocations.admission().knowsKeyOf(call);
-  }
-
   /** Returns the reply to a command that deletes state, and changes nothing. */
   public ServiceReply plan(ClearState command) {
     return controls.clear(command, id -> {});
@@ -370,12 +361,12 @@ public final class ServiceMachine {
 
   /** Returns the estimated heap that the state needs without its {@link #keys}, in bytes. */
   long heapBytes() {
-    return objects.heapBytes() + invocations.table().heapBytes() + outboxes().weight();
+    return objects.sizes().heapBytes() + invocations.table().heapBytes() + outboxes().weight();
   }
 
   /** Returns the part of {@link #heapBytes} that the state of finished workflows needs. */
   long finishedHeapBytes() {
-    return objects.finishedHeapBytes();
+    return objects.sizes().finished().total();
   }
 
   /** See {@link JournalRoom#isLightlyLoaded}. */
@@ -393,24 +384,24 @@ public final class ServiceMachine {
     return limits.share(1, Usage.getDefaultInstance()).clients();
   }
 
-  /** Returns the size of each service's state without that of finished workflows, in bytes. */
+  /** Returns the size of the state of each service's objects, in bytes. */
   public Map<String, Long> stateBytesByService() {
-    return objects.live().byService();
+    return objects.sizes().objects().byService();
   }
 
-  /** Returns what the finished workflows of each service take of {@link #finishedLimit}. */
+  /** Returns the heap of the finished workflows of each service, in bytes. */
   public Map<String, Long> finishedBytesByService() {
-    return objects.finished().byService();
+    return objects.sizes().finished().byService();
   }
 
-  /** Returns the limit for the state of the finished workflows of all partitions, in bytes. */
-  public long finishedLimit() {
-    return newestLimits.forHeap(heap).maxFinishedBytes();
+  /** Returns the heap of the other workflows of each service, in bytes. */
+  public Map<String, Long> unfinishedBytesByService() {
+    return objects.sizes().unfinished().byService();
   }
 
-  /** Returns the handlers of all partitions that have started workflows beyond their limit. */
-  public List<String> workflowStarters() {
-    return starters.names();
+  /** Returns {@code SERVICE/HANDLER} for the calls that wait for the room of the workflows. */
+  Set<String> waitingHandlers() {
+    return invocations.table().waitingHandlers();
   }
 
   /** Returns how long a workflow that finishes keeps its state, unless its client wants more. */
@@ -433,9 +424,12 @@ public final class ServiceMachine {
 
   Usage usage() {
     CallStacks stacks = invocations.table().journals().stacks();
+    StateSizes sizes = objects.sizes();
     return Usage.newBuilder()
-        .setState(objects.live().total())
-        .setFinishedWorkflows(objects.finished().total())
+        .setState(sizes.objects().total() + sizes.unfinishedWeight())
+        .setFinishedWorkflows(sizes.finishedWeight())
+        .setObjects(sizes.objects().total())
+        .setWorkflows(sizes.workflowHeap())
         .setJournals(invocations.table().journals().weight())
         .setLargestJournal(invocations.table().journals().largest())
         .setBlockedJournals(invocations.table().journals().blockedWeight())

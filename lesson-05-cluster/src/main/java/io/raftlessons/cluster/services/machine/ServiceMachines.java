@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.services.machine;
 
+import com.google.common.collect.ImmutableSet;
 import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.log.wire.Room;
 import io.raftlessons.cluster.services.machine.wire.Message;
@@ -13,7 +14,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.DoubleSupplier;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -43,7 +44,6 @@ public final class ServiceMachines {
   private final List<ServiceMachine> machines;
 
   private final ServiceMachine group;
-  private final WorkflowStarters starters = new WorkflowStarters(this::knowsKeyOf);
 
   /** What each machine needed after the last batch, by place. Other threads may read it. */
   private volatile List<Usage> usages = List.of();
@@ -52,8 +52,10 @@ public final class ServiceMachines {
   private volatile long finishedBytes;
   private volatile boolean hasDeployments;
 
-  /** The part of their limit that the finished workflows took after the last batch. */
-  private volatile double finishedRatio;
+  /** {@code SERVICE/HANDLER} of the calls that waited for the workflows' room after that batch. */
+  private volatile Set<String> waitingHandlers = Set.of();
+
+  private volatile StartedWorkflows startedWorkflows = StartedWorkflows.NONE;
 
   /** The number of idempotency keys after the last batch. Other threads may read it. */
   private volatile long keys;
@@ -67,7 +69,7 @@ public final class ServiceMachines {
     this.cluster = cluster;
     this.limits = limits;
     machines =
-        Stream.generate(() -> new ServiceMachine(limits, rules.create(), starters))
+        Stream.generate(() -> new ServiceMachine(limits, rules.create()))
             .limit(partitions + 1L)
             .toList();
     places = Place.all(partitions);
@@ -130,9 +132,6 @@ public final class ServiceMachines {
     if (command.hasDivide() && !group.placement().isDivided()) {
       install(group.stateWithWaiters().divide(cluster, machines.size() - 1));
     }
-    if (command.hasPutDeployment() || command.hasRemoveDeployment()) {
-      starters.clear();
-    }
     // The messages of the Raft group come first, because a call may need a new deployment.
     List<Message> messages = new ArrayList<>();
     for (Place sender : sendersOf(command)) {
@@ -154,9 +153,15 @@ public final class ServiceMachines {
     usages = all;
     heapBytes = sum;
     finishedBytes = machines.stream().mapToLong(ServiceMachine::finishedHeapBytes).sum();
-    finishedRatio =
-        (double) all.stream().mapToLong(Usage::getFinishedWorkflows).sum()
-            / machines.stream().mapToLong(ServiceMachine::finishedLimit).max().orElseThrow();
+    waitingHandlers =
+        machines.stream()
+            .flatMap(machine -> machine.waitingHandlers().stream())
+            .collect(ImmutableSet.toImmutableSet());
+    startedWorkflows =
+        new StartedWorkflows(
+            group.directory(),
+            group.placement(),
+            machines.stream().map(ServiceMachine::keys).toList());
     hasDeployments = !at(Place.GROUP).directory().deployments().isEmpty();
     keys = machines.stream().mapToLong(machine -> machine.keys().size()).sum();
   }
@@ -181,24 +186,34 @@ public final class ServiceMachines {
     return usages.stream().mapToLong(usage -> usage.getOutputs() + usage.getHistories()).sum();
   }
 
+  /** Returns the heap of the state of all workflows in bytes. May be called on any thread. */
+  public long workflowBytes() {
+    return usages.stream().mapToLong(Usage::getWorkflows).sum();
+  }
+
   /** Returns the heap of the state of finished workflows in bytes. May be called on any thread. */
   public long finishedBytes() {
     return finishedBytes;
   }
 
   /**
-   * Returns whether the handler of a call is one of those that have overfilled the room for
-   * finished workflows. May be called on any thread.
-   *
-   * @param heapRatio returns how full the heap for finished workflows is
+   * Returns whether a call of the same handler waits for the room of the workflows, in any
+   * partition. May be called on any thread.
    */
-  public boolean overfillsWorkflowRoom(Invoke call, DoubleSupplier heapRatio) {
-    return starters.contains(call.getService(), call.getHandler())
-        && Math.max(finishedRatio, heapRatio.getAsDouble()) >= WorkflowStarters.OVERFULL;
+  public boolean waitsForWorkflowRoom(Invoke call) {
+    Set<String> waiting = waitingHandlers;
+    return !waiting.isEmpty() && waiting.contains(call.getService() + "/" + call.getHandler());
   }
 
-  private boolean knowsKeyOf(Invoke call) {
-    return machines.stream().anyMatch(machine -> machine.knowsKeyOf(call));
+  /**
+   * Returns the room for the record of a command. It lets a handler join workflows although none
+   * may start. May be called on any thread.
+   */
+  public Room roomFor(ServiceCommand command, Room room) {
+    boolean joins =
+        room.getRefuseWorkflowsOfHandlers()
+            && startedWorkflows.areOnlyJoinedBy(command.getTold().getFrames());
+    return joins ? room.toBuilder().clearRefuseWorkflowsOfHandlers().build() : room;
   }
 
   /** Returns the estimated heap of all machines in bytes. May be called on any thread. */
@@ -222,6 +237,8 @@ public final class ServiceMachines {
                     sum.putAllowance(handler, sum.getAllowanceOrDefault(handler, 0) + bytes));
         sum.setState(sum.getState() + one.getState())
             .setFinishedWorkflows(sum.getFinishedWorkflows() + one.getFinishedWorkflows())
+            .setObjects(sum.getObjects() + one.getObjects())
+            .setWorkflows(sum.getWorkflows() + one.getWorkflows())
             .setJournals(sum.getJournals() + one.getJournals())
             .setLargestJournal(Math.max(sum.getLargestJournal(), one.getLargestJournal()))
             .setBlockedJournals(sum.getBlockedJournals() + one.getBlockedJournals())

@@ -16,10 +16,11 @@ public enum SharedLimit {
       "Delete state that you no longer need"),
   DATA(ErrorKind.DATA_FULL, "the data of the cluster", "Delete data that you no longer need"),
   IDEMPOTENCY_KEYS(ErrorKind.KEYS_FULL, "idempotency keys", "Wait until keys expire"),
-  FINISHED_WORKFLOWS(
+  WORKFLOWS(
       ErrorKind.WORKFLOWS_FULL,
-      "the state of finished workflows",
-      "Wait until workflows expire, or delete state that you no longer need"),
+      "the state of workflows",
+      "Clients get status 429 for these handlers. Wait until workflows expire, delete the state of"
+          + " finished ones with 'cluster services state SERVICE --clear-finished'"),
   SEND_OUTPUTS(
       ErrorKind.SEND_OUTPUTS_FULL,
       "the outputs of the last minute's /send calls",
@@ -37,11 +38,12 @@ public enum SharedLimit {
 
   /** Returns the limit at which a call waits; empty if no such limit has ended its last attempt. */
   public static Optional<SharedLimit> blocking(Invocation call) {
-    if (call.status() != Status.READY) {
-      return Optional.empty();
-    }
-    ErrorKind kind = ErrorKinds.of(call.state());
-    return Stream.of(values()).filter(limit -> limit.errorKind == kind).findFirst();
+    return Stream.of(values()).filter(limit -> limit.blocks(call)).findFirst();
+  }
+
+  /** Returns whether this limit has ended the last attempt of a call. */
+  boolean blocks(Invocation call) {
+    return call.status() == Status.READY && ErrorKinds.of(call.state()) == errorKind;
   }
 
   /** Returns the kind of the error that a call stores when this limit refuses it. */

@@ -30,7 +30,7 @@ public record VirtualObject(
     return values.size() + promises.size();
   }
 
-  boolean isFinishedWorkflow() {
+  public boolean isFinishedWorkflow() {
     return retention != null && !retention.run().isEmpty();
   }
 

@@ -1,12 +1,17 @@
 package io.raftlessons.cluster.services.machine;
 
 import com.google.protobuf.ByteString;
+import io.raftlessons.cluster.log.Rules;
+import io.raftlessons.cluster.log.Rules.Rule;
+import io.raftlessons.cluster.services.ServiceDirectory;
+import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.cluster.services.wire.Usage;
 import io.raftlessons.replication.keyvalue.PersistentMap;
 import java.util.Comparator;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -15,32 +20,21 @@ final class VirtualObjects {
   static final String CLUSTER_FULL =
       "the cluster is full; delete data, and this call continues, or kill it";
 
-  /** About what an object needs in memory in addition to its key and its entries. */
-  private static final long OVERHEAD = 128;
-
-  /** About what an entry needs in memory in addition to its weight. */
-  private static final long ENTRY = 112;
-
-  /** About what a {@link Retention} needs in memory. */
-  private static final long RETENTION = 144;
+  private static final String WORKFLOWS_FULL =
+      "the state of all workflows would need more than %d bytes; this call continues when earlier"
+          + " workflows have expired or were deleted. 'cluster doctor' names them";
 
   /** The log time at which the retention of an object ends. */
   private record End(long time, ObjectId object) {}
 
   private final Limits limits;
+  private final int partitions;
   private PersistentMap<ObjectId, VirtualObject> objects;
 
-  /** The size of all objects except finished workflows. */
-  private final ServiceSizes live = new ServiceSizes();
+  /** The directory from which {@link #sizes} knows the workflows. */
+  private ServiceDirectory directory;
 
-  /** What the finished workflows take of their limit; see {@link #finishedWeight}. */
-  private final ServiceSizes finished = new ServiceSizes();
-
-  /** About how much heap all objects need, in bytes. */
-  private long heapBytes;
-
-  /** The part of {@link #heapBytes} that the finished workflows need. */
-  private long finishedHeapBytes;
+  private StateSizes sizes;
 
   /** One element for each object with a retention. */
   private final TreeSet<End> ends =
@@ -49,38 +43,57 @@ final class VirtualObjects {
   /** Whether the cluster was full when the leader appended the current command. */
   private boolean full;
 
-  /** The limit of {@link #live} for the current command. */
-  private long maxWeight;
+  /** Whether the current command has {@link Rule#WORKFLOW_ROOM}. */
+  private boolean hasWorkflowRoom;
 
-  /** The limit of {@link #finished} for the current command: what the other partitions leave. */
-  private long maxFinished;
+  /** The heap for the workflows of all partitions, according to the current command, in bytes. */
+  private long workflowRoom;
 
-  VirtualObjects(Limits limits, PersistentMap<ObjectId, VirtualObject> objects) {
+  /** The usage of the other partitions, according to the current command. */
+  private Usage others = Usage.getDefaultInstance();
+
+  VirtualObjects(Limits limits, MachineState state) {
     this.limits = limits;
-    this.objects = objects;
-    for (PersistentMap.Entry<ObjectId, VirtualObject> object : objects) {
-      count(object.key(), object.value(), 1);
-    }
+    partitions = Math.max(1, state.placement().partitions());
+    objects = state.objects();
+    directory = state.directory();
+    sizes = measure(directory.workflows());
+    objects.forEach(object -> countEnd(object.key(), object.value(), 1));
+  }
+
+  private StateSizes measure(Set<String> workflowServices) {
+    StateSizes all = new StateSizes(workflowServices);
+    objects.forEach(object -> all.count(object.key(), object.value(), 1));
+    return all;
   }
 
   /** Sets the limits for the current command. */
-  void limit(Limits.Share share, Usage others, boolean isFull) {
-    maxWeight = share.state();
-    maxFinished = limits.maxFinishedBytes() - others.getFinishedWorkflows();
-    full = isFull;
+  void limit(ServiceCommand command, Rules rules) {
+    full = command.getFull();
+    hasWorkflowRoom = rules.has(Rule.WORKFLOW_ROOM);
+    workflowRoom = command.getWorkflowRoom();
+    others = command.getOthers();
   }
 
-  ServiceSizes live() {
-    return live;
+  /** Counts all state again if other services are workflows, as a restored replica would. */
+  void follow(ServiceDirectory current) {
+    if (!current.equals(directory)) {
+      Set<String> workflows = current.workflows();
+      if (!workflows.equals(sizes.workflowServices())) {
+        sizes = measure(workflows);
+      }
+    }
+    directory = current;
   }
 
-  ServiceSizes finished() {
-    return finished;
+  StateSizes sizes() {
+    return sizes;
   }
 
-  /** Returns whether the finished workflows of all partitions leave room for a further one. */
-  boolean admitsWorkflow() {
-    return finished.total() < maxFinished;
+  /** Returns whether finished workflows have reached the limit that only rule level 0.20 has. */
+  boolean reachesEarlierFinishedLimit() {
+    return !hasWorkflowRoom
+        && sizes.finishedWeight() + others.getFinishedWorkflows() >= limits.maxFinishedBytes();
   }
 
   /** Checks that the cluster was not full when the leader appended the current command. */
@@ -99,16 +112,43 @@ final class VirtualObjects {
    * Changes an object.
    *
    * @param isApproval whether the change lets a waiting call continue. A full cluster accepts it
-   * @throws RefusedCommandException if all objects together would become too large. Then nothing
-   *     has changed
+   * @throws RefusedCommandException if all objects or all workflows would become too large. Then
+   *     nothing has changed
    */
   void change(ObjectId id, VirtualObject changed, boolean isApproval)
       throws RefusedCommandException {
-    long growth = weight(id, changed) - weight(id, get(id));
+    long growth = StateSizes.weight(id, changed) - StateSizes.weight(id, get(id));
     if (growth > 0 && !isApproval) {
       requireNotFull();
     }
-    if (growth > 0 && live.total() + growth > maxWeight) {
+    if (!hasWorkflowRoom) {
+      requireRoomForObjects(growth, sizes.unfinishedWeight(), others.getState());
+    } else if (sizes.isWorkflow(id, changed)) {
+      requireRoomForWorkflows(
+          StateSizes.workflowHeap(id, changed) - StateSizes.workflowHeap(id, get(id)));
+    } else {
+      requireRoomForObjects(growth, 0, others.getObjects());
+    }
+    put(id, changed);
+  }
+
+  private void requireRoomForWorkflows(long growth) throws RefusedCommandException {
+    if (growth > 0 && sizes.workflowHeap() + others.getWorkflows() + growth > workflowRoom) {
+      throw RefusedCommandException.lacksRoom(
+          SharedLimit.WORKFLOWS, String.format(Locale.ROOT, WORKFLOWS_FULL, workflowRoom));
+    }
+  }
+
+  /**
+   * Checks that the objects may grow.
+   *
+   * @param workflowBytes the workflows of this partition that count as objects
+   * @param othersBytes what the other partitions take of the limit
+   */
+  private void requireRoomForObjects(long growth, long workflowBytes, long othersBytes)
+      throws RefusedCommandException {
+    long used = sizes.objects().total() + workflowBytes;
+    if (growth > 0 && used + growth > limits.stateShare(partitions, othersBytes)) {
       throw RefusedCommandException.lacksRoom(
           SharedLimit.OBJECT_STATE,
           String.format(
@@ -116,7 +156,6 @@ final class VirtualObjects {
               "the state of all objects would be larger than %d bytes; clear state that is no longer needed, and this call continues, or kill it",
               limits.maxStateBytes()));
     }
-    put(id, changed);
   }
 
   private void put(ObjectId id, VirtualObject changed) {
@@ -131,17 +170,12 @@ final class VirtualObjects {
    * @param sign 1 if the object is added, and -1 if it is removed
    */
   private void count(ObjectId id, VirtualObject object, int sign) {
-    if (object.weight() == 0) {
-      return;
-    }
-    heapBytes += sign * heapBytes(id, object);
-    if (object.isFinishedWorkflow()) {
-      finished.add(id.service(), sign * finishedWeight(id, object));
-      finishedHeapBytes += sign * heapBytes(id, object);
-    } else {
-      live.add(id.service(), sign * weight(id, object));
-    }
-    if (object.retention() != null) {
+    sizes.count(id, object, sign);
+    countEnd(id, object, sign);
+  }
+
+  private void countEnd(ObjectId id, VirtualObject object, int sign) {
+    if (object.weight() > 0 && object.retention() != null) {
       End end = new End(object.retainedUntil(), id);
       if (sign > 0) {
         ends.add(end);
@@ -183,33 +217,16 @@ final class VirtualObjects {
     put(id, get(id).withoutPromises());
   }
 
-  /** Returns about how much heap all objects need, in bytes. */
-  long heapBytes() {
-    return heapBytes;
-  }
-
-  long finishedHeapBytes() {
-    return finishedHeapBytes;
-  }
-
-  private static long heapBytes(ObjectId id, VirtualObject object) {
-    long retention = object.retention() == null ? 0 : RETENTION;
-    return weight(id, object) + ENTRY * object.size() + retention;
-  }
-
-  /**
-   * Returns what a finished workflow takes of its limit. By their sizes alone, workflows with tiny
-   * entries would need several times as much heap as that limit says.
-   */
-  private static long finishedWeight(ObjectId id, VirtualObject workflow) {
-    return Math.max(weight(id, workflow), heapBytes(id, workflow) / 2);
+  /** Deletes the state of a service's finished workflows. */
+  void removeFinished(String service) {
+    for (PersistentMap.Entry<ObjectId, VirtualObject> object : view()) {
+      if (object.key().service().equals(service) && object.value().isFinishedWorkflow()) {
+        remove(object.key());
+      }
+    }
   }
 
   PersistentMap<ObjectId, VirtualObject> view() {
     return objects;
-  }
-
-  private static long weight(ObjectId id, VirtualObject object) {
-    return object.weight() == 0 ? 0 : OVERHEAD + id.key().length() + object.weight();
   }
 }

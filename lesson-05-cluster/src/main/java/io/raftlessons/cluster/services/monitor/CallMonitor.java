@@ -21,8 +21,8 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.DoubleSupplier;
 import java.util.function.IntPredicate;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -108,7 +108,7 @@ public final class CallMonitor {
   private final List<Partition> partitions;
   private final IntPredicate leads;
   private final Supplier<OptionalLong> logTime;
-  private final DoubleSupplier workflowRatio;
+  private final LongSupplier workflowRoom;
   private final FailureLog firstFailures;
   private final FailureLog pauses;
   private final FailureLog nearLimits;
@@ -127,18 +127,18 @@ public final class CallMonitor {
    * @param machines the machines of the partitions, by number
    * @param leads says whether this node leads the partition with a number
    * @param logTime returns the log time in milliseconds; empty if this node does not know it
-   * @param workflowRatio returns how full the heap for finished workflows is
+   * @param workflowRoom returns the heap for the state of all workflows, in bytes
    */
   public CallMonitor(
       EventLoop loop,
       List<ServiceMachine> machines,
       IntPredicate leads,
       Supplier<OptionalLong> logTime,
-      DoubleSupplier workflowRatio) {
+      LongSupplier workflowRoom) {
     this.loop = loop;
     this.leads = leads;
     this.logTime = logTime;
-    this.workflowRatio = workflowRatio;
+    this.workflowRoom = workflowRoom;
     partitions = machines.stream().map(machine -> new Partition(machine, new TreeMap<>())).toList();
     firstFailures = new FailureLog(loop, "have failed for the first time", "cluster invocations");
     pauses = new FailureLog(loop, "were paused", "cluster invocations");
@@ -285,9 +285,9 @@ public final class CallMonitor {
     journals.problem().ifPresent(problems::add);
     StateReport state =
         StateReport.of(
-            partitions.stream().map(Partition::machine).toList(), workflowRatio.getAsDouble());
+            partitions.stream().map(Partition::machine).toList(), workflowRoom.getAsLong());
     List<String> ofState =
-        Stream.of(state.problem(), state.finished().problem()).flatMap(Optional::stream).toList();
+        Stream.of(state.problem(), state.workflows().problem()).flatMap(Optional::stream).toList();
     problems.addAll(ofState);
     warnOfState(ofState);
     problems.addAll(stuck.problems());

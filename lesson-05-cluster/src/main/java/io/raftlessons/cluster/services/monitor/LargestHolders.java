@@ -17,10 +17,15 @@ final class LargestHolders {
 
   private LargestHolders() {}
 
+  /** Returns whether a holder is large enough to be named beside another one. */
+  static boolean isNamedBeside(long bytes, long otherBytes) {
+    return bytes >= MIN_SHARE * otherBytes;
+  }
+
   static String names(Map<String, Long> bytesByName) {
     long largest = bytesByName.values().stream().mapToLong(Long::longValue).max().orElse(0);
     return bytesByName.entrySet().stream()
-        .filter(holder -> holder.getValue() >= MIN_SHARE * largest)
+        .filter(holder -> isNamedBeside(holder.getValue(), largest))
         .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
         .limit(MAX_NAMED)
         .map(holder -> FailureLog.oneLine(holder.getKey()))

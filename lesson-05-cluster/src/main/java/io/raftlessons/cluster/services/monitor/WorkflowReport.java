@@ -1,10 +1,11 @@
 package io.raftlessons.cluster.services.monitor;
 
 import com.google.common.collect.ImmutableMap;
-import com.google.common.collect.Maps;
+import io.raftlessons.cluster.capacity.WorkflowRoom;
 import io.raftlessons.cluster.services.machine.ServiceMachine;
 import io.raftlessons.cluster.text.DurationText;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -12,84 +13,97 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * How much of its limit the state of finished workflows uses. Immutable.
+ * How much of its room the state of all workflows uses. Immutable.
  *
- * @param bytesByService the part of each workflow service that has any
- * @param retentions the retention of each of these services
- * @param limitBytes the total size from which clients can start no workflow
- * @param starters the handlers that have started workflows beyond that limit
+ * @param finished the heap of the finished workflows of each service that has any, in bytes
+ * @param unfinished the same for the other workflows
+ * @param retentions the retention of each service in {@code finished}
+ * @param roomBytes the size of the room; at least 1
  */
 public record WorkflowReport(
-    Map<String, Long> bytesByService,
+    Map<String, Long> finished,
+    Map<String, Long> unfinished,
     Map<String, Duration> retentions,
-    long limitBytes,
-    List<String> starters) {
-  public static final WorkflowReport EMPTY = new WorkflowReport(Map.of(), Map.of(), 0, List.of());
+    long roomBytes) {
+  public static final WorkflowReport EMPTY = new WorkflowReport(Map.of(), Map.of(), Map.of(), 1);
 
-  /**
-   * Adds up all partitions. The cost does not depend on the number of workflows.
-   *
-   * @param heapRatio how full the heap for finished workflows is. It may be used up before the
-   *     limit of the machines
-   */
-  static WorkflowReport of(List<ServiceMachine> machines, double heapRatio) {
-    Map<String, Long> sums = new TreeMap<>();
+  /** Adds up all partitions. The cost does not depend on the number of workflows. */
+  static WorkflowReport of(List<ServiceMachine> machines, long roomBytes) {
+    Map<String, Long> finished = new TreeMap<>();
+    Map<String, Long> unfinished = new TreeMap<>();
     Map<String, Duration> retentions = new TreeMap<>();
     for (ServiceMachine machine : machines) {
+      machine
+          .unfinishedBytesByService()
+          .forEach((service, bytes) -> unfinished.merge(service, bytes, Long::sum));
       machine
           .finishedBytesByService()
           .forEach(
               (service, bytes) -> {
-                sums.merge(service, bytes, Long::sum);
+                finished.merge(service, bytes, Long::sum);
                 retentions.put(
                     service, Duration.ofMillis(machine.workflowRetentionMillis(service)));
               });
     }
-    long limit = machines.stream().mapToLong(ServiceMachine::finishedLimit).max().orElseThrow();
-    long used = sums.values().stream().mapToLong(Long::longValue).sum();
-    if (used > 0 && used < heapRatio * limit) {
-      limit = (long) (used / heapRatio);
-    }
     return new WorkflowReport(
-        ImmutableMap.copyOf(sums),
+        ImmutableMap.copyOf(finished),
+        ImmutableMap.copyOf(unfinished),
         ImmutableMap.copyOf(retentions),
-        limit,
-        machines.get(0).workflowStarters());
+        roomBytes);
   }
 
-  /** Returns how full the room is. From 1 on, new workflows of clients are refused. */
+  /** Returns how full the room is. At 1, workflows that add state wait. */
   public double ratio() {
-    long used = bytesByService.values().stream().mapToLong(Long::longValue).sum();
-    return limitBytes == 0 ? 0 : (double) used / limitBytes;
+    return (double) (sum(finished) + sum(unfinished)) / roomBytes;
+  }
+
+  /** Returns how full the finished workflows' part of the room is. From 1 on, none starts. */
+  public double finishedRatio() {
+    return sum(finished) / (WorkflowRoom.FINISHED_SHARE * roomBytes);
+  }
+
+  private static long sum(Map<String, Long> bytesByService) {
+    return bytesByService.values().stream().mapToLong(Long::longValue).sum();
   }
 
   /** Returns the text for {@code GET /health}, in the manner of {@link StateReport#problem}. */
   Optional<String> problem() {
-    long percent = (long) (20 * ratio()) * 5;
-    if (percent < StateReport.WARNING_PERCENT) {
+    if (100 * Math.max(ratio(), finishedRatio()) < StateReport.WARNING_PERCENT) {
       return Optional.empty();
     }
-    Map<String, Long> holders = new TreeMap<>();
-    retentions.forEach(
-        (service, retention) ->
-            holders.put(
-                service + " (retention " + DurationText.format(retention) + ")",
-                bytesByService.getOrDefault(service, 0L)));
     return Optional.of(
         String.format(
             Locale.ROOT,
-            "the room for the state of finished workflows is at least %d %% full. At its limit of %d MiB, new workflows get status 429 until earlier ones expire.%s The most room is held by %s. Let later runs clear large values before they end, or give them a shorter 'workflowRetention' in the SDK. To get room at once, delete state that you no longer need with 'cluster services state SERVICE KEY --clear', or restart all nodes, one at a time, with a larger 'heap'. If the heap has a size or the machine is small, less other data also leaves more room",
-            percent,
-            limitBytes >> 20,
-            describeStarters(),
-            LargestHolders.names(holders)));
+            "the room for workflows is at least %d %% full. It has %d MiB, of which finished workflows fill at least %d %%. While they fill 80 %%, no workflow starts, and at 100 %% a workflow that adds state waits. %s. Or restart all nodes, one at a time, with a larger 'heap'",
+            percent(sum(finished) + sum(unfinished)),
+            roomBytes >> 20,
+            percent(sum(finished)),
+            describeHolders()));
   }
 
-  private String describeStarters() {
-    return starters.isEmpty()
-        ? ""
-        : " From 110 % on, so do new calls of "
-            + LargestHolders.names(Maps.toMap(starters, handler -> 1L))
-            + ", which have started workflows beyond the limit.";
+  private long percent(long bytes) {
+    return 20 * bytes / roomBytes * 5;
+  }
+
+  /** Returns sentences that name the largest services and the commands that free their room. */
+  String describeHolders() {
+    List<String> sentences = new ArrayList<>();
+    if (LargestHolders.isNamedBeside(sum(finished), sum(unfinished))) {
+      Map<String, Long> holders = new TreeMap<>();
+      retentions.forEach(
+          (service, retention) ->
+              holders.put(
+                  service + " (retention " + DurationText.format(retention) + ")",
+                  finished.getOrDefault(service, 0L)));
+      sentences.add(
+          "The finished workflows are mostly those of %s. Let later runs clear large values before they end, or give them a shorter 'workflowRetention' in the SDK. If you no longer need their state, delete it with 'cluster services state SERVICE --clear-finished'"
+              .formatted(LargestHolders.names(holders)));
+    }
+    if (LargestHolders.isNamedBeside(sum(unfinished), sum(finished))) {
+      sentences.add(
+          "The unfinished workflows are mostly those of %s; 'cluster services state SERVICE' lists their sizes. If they cannot finish, end some with 'cluster invocations SERVICE/KEY --kill', or all with 'cluster invocations SERVICE --kill', and then run 'cluster services state SERVICE --clear-finished'"
+              .formatted(LargestHolders.names(unfinished)));
+    }
+    return String.join(". ", sentences);
   }
 }

@@ -44,7 +44,7 @@ class CallMonitorTest {
             List.of(replica.machine),
             number -> leads,
             () -> OptionalLong.of(replica.time),
-            () -> 0);
+            () -> 1);
     created.start();
     return created;
   }

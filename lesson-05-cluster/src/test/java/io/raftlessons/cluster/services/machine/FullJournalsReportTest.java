@@ -44,7 +44,7 @@ class FullJournalsReportTest {
           Place.partitions(3).stream().map(cluster.machines::at).toList(),
           number -> true,
           () -> OptionalLong.of(cluster.time),
-          () -> 0);
+          () -> 1);
 
   FullJournalsReportTest() {
     RuleLevel.LATEST.writeTo(

@@ -65,6 +65,9 @@ public final class LocalPartitions {
   /** Whether the leaders tell the partitions that the cluster is full. */
   boolean isFull;
 
+  /** The heap that the leaders name for the state of all workflows, in bytes. */
+  long workflowRoom = Limits.defaults().wantedWorkflowBytes();
+
   private long attempts;
   private int ids;
 
@@ -150,8 +153,9 @@ public final class LocalPartitions {
     machines.measure();
     if (!place.isGroup()) {
       command.setOthers(machines.usageBeside(place)).setFull(isFull || command.getFull());
-      if (command.hasInvoke() && machines.overfillsWorkflowRoom(command.getInvoke(), () -> 0)) {
-        command.getInvokeBuilder().setStartsWorkflows(true);
+      command.setWorkflowRoom(workflowRoom);
+      if (command.hasInvoke() && machines.waitsForWorkflowRoom(command.getInvoke())) {
+        command.getInvokeBuilder().setHandlerWaits(true);
       }
     }
     return apply(new Logged(place, command.build(), time));
@@ -164,7 +168,9 @@ public final class LocalPartitions {
         record.place(),
         record.command(),
         record.time(),
-        record.place().isGroup() ? Room.getDefaultInstance() : room.build());
+        record.place().isGroup()
+            ? Room.getDefaultInstance()
+            : machines.roomFor(record.command(), room.build()));
   }
 
   /** Registers a deployment, and lets the partitions receive it. */

@@ -52,6 +52,9 @@ final class Replica {
 
   final ServiceMachine machine;
 
+  /** The heap that the leader names for the state of all workflows, in bytes. */
+  long workflowRoom = Limits.defaults().wantedWorkflowBytes();
+
   /** All commands that the machine has applied. */
   final List<LogEntry> log = new ArrayList<>();
 
@@ -91,7 +94,7 @@ final class Replica {
   }
 
   ServiceReply apply(ServiceCommand.Builder command) {
-    ServiceCommand built = command.build();
+    ServiceCommand built = command.setWorkflowRoom(workflowRoom).build();
     log.add(new LogEntry(time, built));
     ServiceReply reply = machine.apply(built, time, room.build(), List.of());
     for (ServiceEvent event : machine.takeEvents()) {

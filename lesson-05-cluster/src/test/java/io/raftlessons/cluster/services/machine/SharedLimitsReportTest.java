@@ -38,7 +38,6 @@ class SharedLimitsReportTest {
   private final LocalPartitions cluster =
       new LocalPartitions(
           1, 3, new Limits(20_000, 30, 20_000, LIMIT, 500, LIMIT, LIMIT, 3, 600_000, 600_000));
-  private double workflowRatio;
   private final VirtualLoop loop = new VirtualLoop();
   private final CallMonitor monitor =
       new CallMonitor(
@@ -46,11 +45,12 @@ class SharedLimitsReportTest {
           Place.partitions(3).stream().map(cluster.machines::at).toList(),
           number -> true,
           () -> OptionalLong.of(cluster.time),
-          () -> workflowRatio);
+          () -> cluster.workflowRoom);
 
   SharedLimitsReportTest() {
     RuleLevel.LATEST.writeTo(
         cluster.room.setRetention(600_000).setOutputBytes(LIMIT).setPinnedBytes(LIMIT));
+    cluster.workflowRoom = LIMIT;
     cluster.register(Replica.deployment("dp_1"));
     monitor.start();
   }
@@ -88,50 +88,47 @@ class SharedLimitsReportTest {
     store("Counter", "add", 79);
     assertThat(scan().problems()).isEmpty();
 
-    storeInRunningWorkflows(1);
+    store("Counter", "add", 1);
+    storeInRunningWorkflows(20);
     assertThat(laterProblems())
         .contains("80 % full", "held by Counter.", "SERVICE --clear")
         .doesNotContain("anna");
-
-    storeInRunningWorkflows(10);
-    assertThat(laterProblems()).contains("90 % full", "held by Counter, Signup.");
   }
 
   @Test
-  void finishedWorkflowsAreAProblemFromEightyPercentOfTheirRoomOnThatNamesTheirRetention() {
+  void finishedWorkflowsAreAProblemFromEightyPercentOfTheirPartOnThatNamesTheirRemedies() {
     store("Counter", "add", 70);
-    store("Signup", "run", 59);
+    store("Signup", "run", 62);
     assertThat(scan().problems()).isEmpty();
 
     store("Signup", "run", 1);
     assertThat(scan().problems())
         .singleElement()
         .asString()
-        .contains("finished workflows is at least 80 % full", "held by Signup (retention 10m).");
+        .contains("fill at least 60 %", "of Signup (retention 10m).", "SERVICE --clear-finished")
+        .doesNotContain("--kill");
   }
 
   @Test
-  void fewFinishedWorkflowsAreAProblemIfOtherDataLeavesThemLittleHeap() {
-    store("Signup", "run", 10);
-    workflowRatio = 0.92;
+  void runningWorkflowsThatFillTheRoomAreNamedAsCallsToKill() {
+    cluster.workflowRoom = LIMIT / 2;
+    storeInRunningWorkflows(38);
+    assertThat(scan().problems()).isEmpty();
+
+    storeInRunningWorkflows(11);
     assertThat(laterProblems())
-        .contains("at least 90 % full", "held by Signup (retention 10m).", "less other data");
+        .contains("at least 95 % full", "unfinished workflows are mostly those of Signup;")
+        .contains("SERVICE/KEY --kill", "calls of Signup/run wait")
+        .doesNotContain("retention", "anna");
   }
 
   @Test
-  void handlersThatStartWorkflowsBeyondTheLimitAreNamed() {
-    store("Signup", "run", 70);
-    cluster.room.setRefuseWorkflows(true);
-    cluster.says(cluster.call("Greeter/relay", ""), call(1, "Signup/anna/run"));
-    assertThat(laterProblems()).contains("From 110 % on, so do new calls of Greeter/relay,");
-  }
-
-  @Test
-  void finishedWorkflowsAreNamedAsHoldersOfDataOnlyWithWhatTheyHaveBorrowed() {
+  void workflowsAreNamedAsHoldersOfDataOnlyWithWhatCountsAsData() {
     store("Signup", "run", 50);
     assertThat(scan().state().dataHolders(1_000, 0, 0)).isEqualTo("the built-in services");
     assertThat(scan().state().dataHolders(1_000, 0, LIMIT))
-        .isEqualTo("the state of finished workflows");
+        .startsWith("the state of workflows. ")
+        .contains("Signup", "--clear-finished");
   }
 
   @ParameterizedTest
@@ -140,7 +137,7 @@ class SharedLimitsReportTest {
     level.writeTo(cluster.room);
     cluster.room.setRefuseWorkflowsOfHandlers(true);
     cluster.says(cluster.call("Greeter/relay", ""), call(1, "Signup/anna/run"));
-    assertBlocked("Greeter/relay", "the state of finished workflows");
+    assertBlocked("Greeter/relay", "the state of workflows");
   }
 
   @Test
@@ -151,7 +148,7 @@ class SharedLimitsReportTest {
     for (Place place : Place.partitions(3)) {
       cluster.apply(place, ServiceCommand.newBuilder().setClearState(clear));
     }
-    assertThat(scan().state().finished().bytesByService()).isEmpty();
+    assertThat(scan().state().workflows().finished()).isEmpty();
     assertThat(scan().problems()).isEmpty();
   }
 

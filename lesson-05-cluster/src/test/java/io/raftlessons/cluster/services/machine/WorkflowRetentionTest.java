@@ -7,15 +7,12 @@ import static io.raftlessons.cluster.services.machine.ServiceMessages.output;
 import static io.raftlessons.cluster.services.machine.ServiceMessages.setState;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.idempotency.Refusals;
 import io.raftlessons.cluster.log.RuleLevel;
 import io.raftlessons.cluster.log.wire.Room;
 import io.raftlessons.cluster.services.protocol.Frame;
 import io.raftlessons.cluster.services.wire.Control.Action;
-import io.raftlessons.cluster.services.wire.Due;
 import io.raftlessons.cluster.services.wire.Invoke;
-import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.cluster.services.wire.ServiceReply;
 import io.raftlessons.cluster.services.wire.ServiceReply.Status;
 import io.raftlessons.cluster.services.wire.Usage;
@@ -255,8 +252,9 @@ class WorkflowRetentionTest {
   }
 
   @Test
-  void finishedWorkflowsAtThreeQuartersOfTheRoomStopOnlyNewWorkflowsOfClients() {
+  void finishedWorkflowsAtThreeQuartersOfTheRoomStopOnlyNewWorkflowsOfClientsAtLevel020() {
     LocalPartitions cluster = partitions(1, 3);
+    RuleLevel.V0_20.writeTo(cluster.room);
     Frame large =
         setState("text", "x".repeat(834)); // The workflow then takes 1,000 bytes of 5,000.
     List<String> accepted = new ArrayList<>();
@@ -279,93 +277,9 @@ class WorkflowRetentionTest {
     assertThat(cluster.running()).extracting(Invocation::target).contains("Signup/w9/run");
   }
 
-  /**
-   * Returns a cluster in which one workflow runs, and four finished ones have just filled the room.
-   */
-  private static LocalPartitions withFullRoomAndRunning(String workflow) {
-    LocalPartitions cluster = partitions(1, 3);
-    cluster.call(workflow, "");
-    for (int number = 0; number < 4; number++) {
-      String id = cluster.call("Signup/w" + number + "/run", "");
-      cluster.says(id, setState("text", "x".repeat(772)), output(""), END);
-    }
-    assertThat(cluster.invoke("Signup/new/run", "", "").getStatus()).isEqualTo(Status.BUSY);
-    return cluster;
-  }
-
-  /** Lets a running workflow finish with a quarter of the limit for finished workflows. */
-  private static void finishLarge(LocalPartitions cluster, String workflow) {
-    cluster.says(cluster.call(workflow, ""), setState("text", "x".repeat(772)), output(""), END);
-  }
-
-  private static void lets(LocalPartitions cluster, String caller, String callee) {
-    cluster.says(cluster.call(caller, ""), call(1, callee));
-    cluster.deliverAll();
-  }
-
   @Test
-  void handlersThatOverfillTheRoomGetNoNewCallsAndTheirAcceptedCallsGoOn() {
-    LocalPartitions cluster = withFullRoomAndRunning("Signup/old/run");
-    String outer = cluster.call("Counter/a/add", "first");
-    cluster.says(outer, call(1, "Greeter/relay"));
-    cluster.deliverAll();
-    lets(cluster, "Greeter/relay", "Signup/me/run");
-    String accepted = cluster.call("Greeter/relay", "");
-    finishLarge(cluster, "Signup/me/run");
-
-    ServiceReply refusal = Replies.refused(Status.BUSY, Refusals.WORKFLOWS_FULL);
-    for (String target : List.of("Signup/other/run", "Greeter/relay", "Counter/b/add")) {
-      assertThat(cluster.invoke(target, "", "")).as(target).isEqualTo(refusal);
-    }
-    cluster.says(accepted, call(1, "Signup/late/run"));
-    cluster.deliverAll();
-    assertThat(cluster.running()).extracting(Invocation::target).contains("Signup/late/run");
-    assertThat(cluster.call("Counter/a/add", "first")).isEqualTo(outer);
-    assertThat(cluster.invoke("Greeter/greet", "", "").getCreated()).isTrue();
-    cluster.time += RETENTION;
-    for (Place place : Place.partitions(3)) {
-      cluster.apply(place, ServiceCommand.newBuilder().setDue(Due.getDefaultInstance()));
-    }
-    assertThat(cluster.invoke("Counter/b/add", "", "").getCreated()).isTrue();
-  }
-
-  @Test
-  void handlerThatHasStartedWorkflowsOnlyBelowTheLimitIsAcceptedBeyondIt() {
-    LocalPartitions cluster = partitions(1, 3);
-    lets(cluster, "Counter/a/add", "Signup/me/run");
-    List<String> others = List.of("Signup/a/run", "Signup/b/run", "Signup/c/run", "Signup/d/run");
-    others.forEach(workflow -> cluster.call(workflow, ""));
-    others.forEach(workflow -> finishLarge(cluster, workflow));
-    finishLarge(cluster, "Signup/me/run");
-    assertThat(cluster.invoke("Signup/new/run", "", "").getStatus()).isEqualTo(Status.BUSY);
-    assertThat(cluster.invoke("Counter/b/add", "", "").getCreated()).isTrue();
-  }
-
-  @ParameterizedTest
-  @CsvSource({"run", "click"})
-  void handlerThatCallsExistingWorkflowsInAnyPartitionIsAcceptedBeyondTheLimit(String handler) {
-    LocalPartitions cluster = withFullRoomAndRunning("Signup/old/run");
-    cluster.says(cluster.call("Signup/old/run", ""), call(1, "Signup/child/run"));
-    cluster.deliverAll();
-    finishLarge(cluster, "Signup/child/run");
-    for (int number = 0; number < 4; number++) {
-      lets(cluster, "Counter/c" + number + "/add", "Signup/w0/" + handler);
-    }
-    assertThat(cluster.invoke("Counter/b/add", "", "").getCreated()).isTrue();
-  }
-
-  @Test
-  void handlerThatHasOverfilledTheRoomIsAcceptedAgainAfterARegistration() {
-    LocalPartitions cluster = withFullRoomAndRunning("Signup/old/run");
-    lets(cluster, "Greeter/relay", "Signup/me/run");
-    finishLarge(cluster, "Signup/me/run");
-    assertThat(cluster.invoke("Greeter/relay", "", "").getStatus()).isEqualTo(Status.BUSY);
-    cluster.register(Replica.deployment("dp_2"));
-    assertThat(cluster.invoke("Greeter/relay", "", "").getCreated()).isTrue();
-  }
-
-  @Test
-  void workflowsWithTinyEntriesAreRefusedBeforeTheyFillTheHeapAndUntilOneExpires() {
+  void workflowsWithTinyEntriesCountWithHalfOfTheirHeapAtLevel020() {
+    use(RuleLevel.V0_20);
     Frame[] steps = new Frame[15];
     for (int number = 0; number < steps.length; number++) {
       steps[number] = setState("k" + number, "");
