@@ -58,8 +58,7 @@ public final class DirectoryMark implements CopyMark {
   }
 
   private byte[] description() throws IOException {
-    boolean hasInodes = path.getFileSystem().supportedFileAttributeViews().contains("unix");
-    Object inode = hasInodes ? Files.getAttribute(path, "unix:ino") : "";
+    String inode = PortableFiles.inode(path);
     FileTime birth = Files.readAttributes(path, BasicFileAttributes.class).creationTime();
     return CheckedFile.frame((inode + " " + birth).getBytes(UTF_8), MAGIC, VERSION);
   }

@@ -191,4 +191,10 @@ public final class PortableFiles {
   private static boolean isPosix(Path path) {
     return path.getFileSystem().supportedFileAttributeViews().contains("posix");
   }
+
+  /** Returns the number of a file's inode as text; "" if the file system has no inodes. */
+  static String inode(Path file) throws IOException {
+    boolean hasInodes = file.getFileSystem().supportedFileAttributeViews().contains("unix");
+    return hasInodes ? Files.getAttribute(file, "unix:ino").toString() : "";
+  }
 }
