@@ -17,8 +17,6 @@ final class AccountGuard extends HostGuard {
   /** The paths for monitors, which often have an account of their own. */
   private static final Set<String> OPEN_AT_ADMIN = Set.of("/health", "/metrics");
 
-  private static final Set<String> OPEN_AT_INGRESS = Set.of("/restate/health");
-
   /** The name of the attribute in which a connection keeps its {@link Verdict}. */
   private static final String VERDICT = AccountGuard.class.getName();
 
@@ -38,7 +36,7 @@ final class AccountGuard extends HostGuard {
     super(hosts, source);
     this.accounts = accounts;
     this.source = source;
-    open = source.equals(Settings.Listener.ADMIN.label()) ? OPEN_AT_ADMIN : OPEN_AT_INGRESS;
+    open = source.equals(Settings.Listener.ADMIN.label()) ? OPEN_AT_ADMIN : Set.of();
   }
 
   /**

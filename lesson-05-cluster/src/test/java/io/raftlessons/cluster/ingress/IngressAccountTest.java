@@ -15,8 +15,8 @@ class IngressAccountTest {
   private final IngressFixture node = new IngressFixture(ManyClientsTest.DEPLOYMENT, client.http());
 
   @Test
-  void anotherAccountGetsOnlyTheHealthCheck() {
-    assertThat(node.get("/restate/health").statusCode()).isEqualTo(200);
+  void anotherAccountIsRefusedAtEveryPath() {
+    assertThat(node.get("/restate/health").statusCode()).isEqualTo(403); // It lists the services.
     HttpResponse<String> refusal = node.get("/KeyValue/card/get");
     assertThat(refusal.statusCode()).isEqualTo(403);
     assertThat(refusal.body()).contains(ClientAccount.REFUSAL);
