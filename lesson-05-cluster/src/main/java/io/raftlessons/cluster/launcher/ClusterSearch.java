@@ -148,8 +148,12 @@ final class ClusterSearch {
       claim.announce(); // Other nodes may have the address of this one.
       return ClusterIdentity.create(config.clusterName());
     }
-    claim.listen(); // The node that creates the cluster may list more nodes than this one does.
     boolean mayCreate = config.autoProvision();
+    if (mayCreate) {
+      claim.announce(); // Without a claim, the others would report that nobody creates a cluster.
+    } else {
+      claim.listen(); // The node that creates the cluster may list more nodes than this one does.
+    }
     int roundsNeeded = ROUNDS_BEFORE_CREATION;
     int roundsAlone = 0;
     int pauses = 0;

@@ -378,6 +378,25 @@ class ClusterSearchTest {
     }
   }
 
+  /** Otherwise the other nodes would advise a restart with --auto-provision for a moment. */
+  @Test
+  void founderAnnouncesItsClaimBeforeItAsksAnyNode() throws Exception {
+    List<Boolean> wasAnnounced = new ArrayList<>();
+    try (CreationClaim claim = claim(1, 0);
+        NodeCalls calls =
+            new NodeCalls(Optional.empty()) {
+              @Override
+              public <Q extends Message, A extends Message> Iterator<A> call(
+                  String address, MethodDescriptor<Q, A> method, Q request, Duration limit) {
+                wasAnnounced.add(claim.isAnnounced());
+                throw Status.UNAVAILABLE.asRuntimeException();
+              }
+            }) {
+      firstReasonOf(search(1, "raft-2:2", calls, claim));
+    }
+    assertThat(wasAnnounced).containsOnly(true);
+  }
+
   private static String firstReasonOf(ClusterSearch search) {
     search.reportTo(
         step -> {
