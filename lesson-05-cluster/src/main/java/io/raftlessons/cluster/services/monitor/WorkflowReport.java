@@ -101,7 +101,7 @@ public record WorkflowReport(
     }
     if (LargestHolders.isNamedBeside(sum(unfinished), sum(finished))) {
       sentences.add(
-          "The unfinished workflows are mostly those of %s; 'cluster services state SERVICE' lists their sizes. If they cannot finish, end some with 'cluster invocations SERVICE/KEY --kill', or all with 'cluster invocations SERVICE --kill', and then run 'cluster services state SERVICE --clear-finished'"
+          "The unfinished workflows are mostly those of %s; 'cluster services state SERVICE' lists their sizes. If they cannot finish, end some with 'cluster invocations SERVICE/KEY --kill', or all with 'cluster invocations SERVICE --kill', and then run 'cluster services state SERVICE --clear-finished'. A workflow that has promises but has not started has no call to kill; delete its promises with 'cluster services state SERVICE KEY --clear'"
               .formatted(LargestHolders.names(unfinished)));
     }
     return String.join(". ", sentences);

@@ -2,6 +2,7 @@ package io.raftlessons.cluster.services.machine;
 
 import static io.raftlessons.cluster.services.machine.ServiceMessages.END;
 import static io.raftlessons.cluster.services.machine.ServiceMessages.call;
+import static io.raftlessons.cluster.services.machine.ServiceMessages.completePromise;
 import static io.raftlessons.cluster.services.machine.ServiceMessages.error;
 import static io.raftlessons.cluster.services.machine.ServiceMessages.output;
 import static io.raftlessons.cluster.services.machine.ServiceMessages.setState;
@@ -120,6 +121,15 @@ class SharedLimitsReportTest {
         .contains("at least 95 % full", "unfinished workflows are mostly those of Signup;")
         .contains("SERVICE/KEY --kill", "calls of Signup/run wait")
         .doesNotContain("retention", "anna");
+  }
+
+  @Test
+  void promisesOfWorkflowsThatHaveNotStartedAreNamedWithTheCommandThatDeletesThem() {
+    for (int i = 0; i < 80; i++) {
+      String id = cluster.call("Signup/anna" + i + "/click", "");
+      cluster.says(id, completePromise(1, "text", DOCUMENT), output(""), END);
+    }
+    assertThat(scan().problems()).singleElement().asString().contains("SERVICE KEY --clear'");
   }
 
   @Test
