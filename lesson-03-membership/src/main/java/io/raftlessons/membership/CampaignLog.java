@@ -62,7 +62,7 @@ public final class CampaignLog implements StepObserver {
   private static final String COPY_ADVICE =
       "The directory of %1$s is a copy, which may lack acknowledged writes, so it counts only when all"
           + " voters run. Start the missing voters, and check the network. If one is lost for good,"
-          + " stop %1$s, delete the file '%2$s' in its directory, and start it again. Writes that only"
+          + " stop %1$s, delete only the file '%2$s' in its directory, and start it again. Writes that only"
           + " the lost voter has are then lost"
           + " (docs/embed/members.md#servers-that-wait-for-all-voters)";
 

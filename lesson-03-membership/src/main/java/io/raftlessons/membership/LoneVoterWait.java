@@ -49,7 +49,7 @@ final class LoneVoterWait {
       LOG.warn(
           "{} is the only voter in its own log, but another server has contacted it in term {}. So"
               + " its group has grown, and it founds no second one. Start the other servers with"
-              + " their data. If it has lost its disk, remove its bootstrap and replace it"
+              + " their data. If it has lost its disk, drop the call of bootstrap, and replace it"
               + " (docs/embed/members.md#replace-a-server). If all others are lost for good, recover"
               + " this server alone",
           step.self(),

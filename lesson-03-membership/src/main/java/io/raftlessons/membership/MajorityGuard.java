@@ -156,7 +156,7 @@ final class MajorityGuard {
         + problem
         + ". "
         + poll.explanation()
-        + "First bring back or remove the missing voters. To make the change anyway, call"
+        + "First bring the missing voters back, or call removeServer for them. To make the change anyway, call"
         + " forceChange";
   }
 

@@ -270,7 +270,7 @@ public final class RaftBuilder {
     if (!differences.isEmpty()) {
       LOG.warn(
           "the bootstrap of {} lists {}, but a bootstrap does not change stored addresses. If the"
-              + " stored ones are right, remove the bootstrap. Otherwise call addVoter with the"
+              + " stored ones are right, drop the call of bootstrap. Otherwise call addVoter with the"
               + " right address on the leader. If the group finds no leader, stop all servers, and"
               + " call recover on each with all members at their right addresses",
           id,

@@ -110,7 +110,7 @@ class DoubtTest {
     assertThat(log.warnings())
         .hasSize(2)
         .allMatch(line -> line.contains("3 of the 3 voters") && line.contains("a does not answer"))
-        .allMatch(line -> line.contains("stop b, delete the file 'mark'"));
+        .allMatch(line -> line.contains("stop b, delete only the file 'mark'"));
 
     start("a");
     group.awaitWrite(ALL);
