@@ -11,6 +11,8 @@ import io.raftlessons.cluster.services.protocol.wire.Future;
 import io.raftlessons.cluster.services.protocol.wire.OneWayCallCommand;
 import io.raftlessons.cluster.services.protocol.wire.Suspension;
 import io.raftlessons.cluster.services.protocol.wire.TreeSuspension;
+import java.util.ArrayDeque;
+import java.util.Deque;
 
 /** Reads the messages of a service that version 7 of the service protocol has changed. */
 final class Protocol7 {
@@ -22,16 +24,20 @@ final class Protocol7 {
    */
   static Suspension suspension(ByteString content) throws InvalidProtocolBufferException {
     Suspension.Builder leaves = Suspension.newBuilder();
-    addLeaves(TreeSuspension.parseFrom(content).getAwaitingOn(), leaves);
+    // A queue instead of recursion, because the tree can be deeper than the stack of a thread.
+    Deque<Future> futures = new ArrayDeque<>();
+    futures.add(TreeSuspension.parseFrom(content).getAwaitingOn());
+    while (!futures.isEmpty()) {
+      Future future = futures.remove();
+      leaves
+          .addAllWaitingCompletions(future.getWaitingCompletionsList())
+          .addAllWaitingSignals(future.getWaitingSignalsList())
+          .addAllWaitingNamedSignals(future.getWaitingNamedSignalsList());
+      for (ByteString nested : future.getNestedFuturesList()) {
+        futures.add(Future.parser().parseFrom(uncopied(nested)));
+      }
+    }
     return leaves.build();
-  }
-
-  private static void addLeaves(Future tree, Suspension.Builder leaves) {
-    leaves
-        .addAllWaitingCompletions(tree.getWaitingCompletionsList())
-        .addAllWaitingSignals(tree.getWaitingSignalsList())
-        .addAllWaitingNamedSignals(tree.getWaitingNamedSignalsList());
-    tree.getNestedFuturesList().forEach(nested -> addLeaves(nested, leaves));
   }
 
   /**
@@ -51,11 +57,11 @@ final class Protocol7 {
   private static boolean hasScopeOrLimitKey(Frame command) throws InvalidProtocolBufferException {
     return switch (command.type()) {
       case MessageType.CALL -> {
-        CallCommand call = CallCommand.parser().parseFrom(uncopied(command));
+        CallCommand call = CallCommand.parser().parseFrom(uncopied(command.content()));
         yield !call.getScope().isEmpty() || !call.getLimitKey().isEmpty();
       }
       case MessageType.ONE_WAY_CALL -> {
-        OneWayCallCommand send = OneWayCallCommand.parser().parseFrom(uncopied(command));
+        OneWayCallCommand send = OneWayCallCommand.parser().parseFrom(uncopied(command.content()));
         yield !send.getScope().isEmpty() || !send.getLimitKey().isEmpty();
       }
       case MessageType.ATTACH_INVOCATION, MessageType.GET_INVOCATION_OUTPUT -> {
@@ -67,9 +73,9 @@ final class Protocol7 {
     };
   }
 
-  private static CodedInputStream uncopied(Frame command) {
-    CodedInputStream in = command.content().newCodedInput();
-    in.enableAliasing(true); // The input of the callee may have many megabytes.
+  private static CodedInputStream uncopied(ByteString message) {
+    CodedInputStream in = message.newCodedInput();
+    in.enableAliasing(true); // A callee's input or a nested tree may have many megabytes.
     return in;
   }
 }

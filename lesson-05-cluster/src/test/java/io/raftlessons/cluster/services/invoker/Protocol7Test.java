@@ -120,7 +120,10 @@ class Protocol7Test {
     Future.Builder inner =
         Future.newBuilder().addWaitingCompletions(2).addWaitingNamedSignals("go");
     Future.Builder tree =
-        Future.newBuilder().addWaitingCompletions(1).addWaitingSignals(1).addNestedFutures(inner);
+        Future.newBuilder()
+            .addWaitingCompletions(1)
+            .addWaitingSignals(1)
+            .addNestedFutures(inner.build().toByteString());
     ScriptedStream stream =
         callThatSays(
             sleep(1, test.millis() + 60_000),
@@ -131,6 +134,21 @@ class Protocol7Test {
         .containsExactlyInAnyOrder("completion 1", "completion 2", "signal 1", "named signal go");
     test.pass(ofSeconds(2));
     assertThat(test.service.streams).hasSize(2);
+  }
+
+  @Test
+  void handlerThatHasCombinedItsFuturesInALoopCanSuspend() {
+    Future tree = Future.newBuilder().addWaitingCompletions(1).build();
+    for (int depth = 0; depth < 5_000; depth++) {
+      tree = Future.newBuilder().addNestedFutures(tree.toByteString()).build();
+    }
+    ScriptedStream stream =
+        callThatSays(
+            sleep(1, test.millis() + 60_000),
+            Frame.of(
+                MessageType.SUSPENSION, TreeSuspension.newBuilder().setAwaitingOn(tree).build()));
+    assertThat(test.status(stream.id).getLastError()).isEmpty();
+    assertThat(test.status(stream.id).getAwaitedList()).containsExactly("completion 1");
   }
 
   @Test
