@@ -47,9 +47,9 @@ public final class DirectoryMark implements CopyMark {
     this.isOn = isOn;
     this.setting = setting;
     path = disk.root().resolve(FILE);
+    isMissing = !isOn || !disk.exists(FILE);
     // A crash during a renewal leaves an empty file, and only an original is renewed.
-    isMissing = !isOn || !disk.exists(FILE) || Files.size(path) == 0;
-    isCopy = !isMissing && !describesItself();
+    isCopy = !isMissing && Files.size(path) > 0 && !describesItself();
   }
 
   private boolean describesItself() throws IOException {

@@ -63,6 +63,7 @@ class DirectoryMarkTest {
   void directoryWithoutMarkOrWithInterruptedRenewalIsNoCopy() throws IOException {
     Files.write(file, new byte[0]);
     assertThat(markOf(data).isCopy()).isFalse();
+    assertThat(markOf(data).isMissing()).as("only an operator removes a mark").isFalse();
 
     Files.delete(file);
     assertThat(markOf(data).isCopy()).isFalse();
