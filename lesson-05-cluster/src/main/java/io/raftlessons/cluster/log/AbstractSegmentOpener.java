@@ -76,6 +76,9 @@ public abstract class AbstractSegmentOpener implements SegmentOpener {
    */
   private final Set<String> doubtful = new TreeSet<>();
 
+  /** The nodes that run on a copy of their directory that lacks the last segment (SO-10). */
+  private final Set<String> absent = new TreeSet<>();
+
   /** The nodes whose copies do not count, because their records have not arrived here. */
   private final Set<String> unreadable = new TreeSet<>();
 
@@ -192,6 +195,11 @@ public abstract class AbstractSegmentOpener implements SegmentOpener {
 
   private void onSealed(LogStep step, String from, long disk, Sealed answer) {
     Segment last = chain.last().orElseThrow();
+    if (answer.getAbsent()) {
+      absent.add(from);
+      continueSealing(step, last);
+      return;
+    }
     long original = last.isOnRelativeOf(from, disk) ? requireNonNull(last.disks().get(from)) : disk;
     if (!isFinal(last, from, original, answer)) {
       return;
@@ -205,6 +213,10 @@ public abstract class AbstractSegmentOpener implements SegmentOpener {
     } else {
       doubtful.remove(from);
     }
+    continueSealing(step, last);
+  }
+
+  private void continueSealing(LogStep step, Segment last) {
     if (missingSeals(last) > 0) {
       if (isOwnTurn(last)) {
         sendSeal(step, self, last);
@@ -218,11 +230,20 @@ public abstract class AbstractSegmentOpener implements SegmentOpener {
 
   /**
    * Returns the least number of further copies that must be sealed. A doubtful copy counts only if
-   * all are sealed, because the longest copy then has each record that still exists (SO-10).
+   * all are sealed or absent, because the longest one then has each record that exists (SO-10).
    */
   private int missingSeals(Segment last) {
     int trusted = sealed.size() - doubtful.size();
-    return Math.min(rules.copiesToSeal(last) - trusted, last.disks().size() - sealed.size());
+    // If no node has the segment, its records are lost, and an operator must decide.
+    int untilAll = Math.max(silentNodes(last).size(), sealed.isEmpty() ? 1 : 0);
+    return Math.min(rules.copiesToSeal(last) - trusted, untilAll);
+  }
+
+  /** Returns the nodes that may have a copy of the last segment, and have not sealed it. */
+  private List<String> silentNodes(Segment last) {
+    return last.disks().keySet().stream()
+        .filter(node -> !sealed.containsKey(node) && !absent.contains(node))
+        .toList();
   }
 
   /** Reads the next records, or goes on if all have been read. */
@@ -393,7 +414,9 @@ public abstract class AbstractSegmentOpener implements SegmentOpener {
 
   /** Returns whether this node's own copy is the only one that is missing. */
   private boolean isOwnTurn(Segment last) {
-    return last.isOnRelativeOf(self, disk) && !sealed.containsKey(self) && missingSeals(last) == 1;
+    return last.isOnRelativeOf(self, disk)
+        && silentNodes(last).contains(self)
+        && missingSeals(last) == 1;
   }
 
   private void sendSeal(LogStep step, String node, Segment last) {
@@ -481,15 +504,18 @@ public abstract class AbstractSegmentOpener implements SegmentOpener {
               rules.copiesToSeal(chain.last().orElseThrow()),
               chain.last().orElseThrow().disks().keySet(),
               sealed.keySet(),
-              doubtful.isEmpty() ? "" : adviceOnDoubt(chain.last().orElseThrow()));
+              adviceOnDoubt(chain.last().orElseThrow()));
       case COPY -> "the last records of the last segment";
       case WRITE -> "copies of the new segment on " + copiesToCommit() + " nodes";
     };
   }
 
   private String adviceOnDoubt(Segment last) {
-    List<String> silent =
-        last.disks().keySet().stream().filter(node -> !sealed.containsKey(node)).toList();
+    // This node seals its own copy last.
+    List<String> silent = silentNodes(last).stream().filter(node -> !node.equals(self)).toList();
+    if (doubtful.isEmpty() || silent.isEmpty()) {
+      return "";
+    }
     return String.format(
         Locale.ROOT,
         ". The directory of %1$s is a copy, which counts only if %2$s answers too. If that node is lost"

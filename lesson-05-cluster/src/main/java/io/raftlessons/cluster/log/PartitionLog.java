@@ -3,6 +3,7 @@ package io.raftlessons.cluster.log;
 import com.google.protobuf.ByteString;
 import io.raftlessons.cluster.log.SegmentOpener.Outcome;
 import io.raftlessons.wire.Seal;
+import io.raftlessons.wire.Sealed;
 import io.raftlessons.wire.SegmentMessage;
 import io.raftlessons.wire.TakeOver;
 import java.util.Collection;
@@ -246,6 +247,22 @@ public final class PartitionLog {
     }
     if (message.hasRecords()) {
       onRecords(step, from, message);
+    }
+  }
+
+  /**
+   * Answers a request to seal the last segment if this node runs on a copy of its directory that
+   * lacks the segment. Other copies would wait for this node forever (SO-10).
+   */
+  public void answerIfAbsent(LogStep step, String from, SegmentMessage seal) {
+    boolean isAbsent =
+        chain
+            .last()
+            .filter(last -> last.id().equals(seal.getSegment()) && copy(last).isEmpty())
+            .filter(last -> last.isOnRelativeOf(self, disk) && !last.isOn(self, disk))
+            .isPresent();
+    if (isAbsent) {
+      step.send(from, seal.toBuilder().setSealed(Sealed.newBuilder().setAbsent(true)).build());
     }
   }
 

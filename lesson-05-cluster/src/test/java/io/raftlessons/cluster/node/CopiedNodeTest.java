@@ -148,6 +148,23 @@ class CopiedNodeTest {
   }
 
   @Test
+  void allNodesReturnFromCopiesOfDifferentAges() {
+    world.crash("b");
+    SimDisk old = world.copyOfDisk("b");
+    start("b");
+    run(20);
+    assertThat(write("a")).isTrue();
+    IDS.forEach(world::crash);
+    world.setBackDisk("b", old);
+    copies.addAll(IDS);
+
+    start("a", "b", "c");
+
+    assertThat(write("a")).isTrue();
+    assertNothingIsLost();
+  }
+
+  @Test
   void movedNodeCountsAgainSoonAfterItsStart() {
     world.crash("b");
     copies.add("b");

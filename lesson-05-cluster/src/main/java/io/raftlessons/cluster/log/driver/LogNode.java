@@ -345,6 +345,9 @@ public final class LogNode {
                 return;
               }
               server.onMessage(new ServerStep(), from, message);
+              if (message.hasSeal()) {
+                partition.answerIfAbsent(step, from, message);
+              }
               if (!message.hasReadRecords() && !from.equals(identity.node())) {
                 partition.heard(step, from, message);
               }
