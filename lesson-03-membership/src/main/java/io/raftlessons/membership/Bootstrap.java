@@ -1,5 +1,6 @@
 package io.raftlessons.membership;
 
+import io.raftlessons.core.LogView;
 import io.raftlessons.replication.LogReads;
 import io.raftlessons.replication.LogStart;
 import io.raftlessons.replication.LogStore;
@@ -7,6 +8,7 @@ import io.raftlessons.runtime.StableStore;
 import io.raftlessons.wire.Configuration;
 import io.raftlessons.wire.Entry;
 import io.raftlessons.wire.HardState;
+import io.raftlessons.wire.PreVote;
 import java.io.IOException;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -167,6 +169,21 @@ final class Bootstrap {
    */
   static long recoveries(long term) {
     return (term + TERM_RANGE) / (2 * TERM_RANGE);
+  }
+
+  /**
+   * Returns whether a log lacks the recovery with which a candidate's log ends, and is more
+   * complete than that log was before the recovery (§5.4.1).
+   */
+  static boolean isAheadOfRecovered(LogView log, PreVote candidate) {
+    if (recoveries(log.lastTerm()) >= recoveries(candidate.getLastLogTerm())) {
+      return false;
+    }
+    // A recovery appends one entry, and raises the last term by a multiple of the range.
+    long term = log.lastTerm() % TERM_RANGE;
+    long formerTerm = candidate.getLastLogTerm() % TERM_RANGE;
+    long formerIndex = candidate.getLastLogIndex() - 1;
+    return term > formerTerm || (term == formerTerm && log.lastIndex() > formerIndex);
   }
 
   private static LogStart entryAt(long index, LogStore log, LogStart covered) throws IOException {

@@ -54,7 +54,7 @@ public final class CampaignLog implements StepObserver {
 
   private static final String RECOVERY_ADVICE =
       "A recovered group elects its first leader only when all its voters run, because each may have"
-          + " the only copy of a write. Recover and start the missing voters, and check the network."
+          + " the only copy of a write. Recover and start each listed voter, and check the network."
           + " If one is lost for good, stop the others, and recover each of them again without that"
           + " voter. Writes that only the lost voter has are then lost"
           + " (docs/embed/members.md#servers-that-wait-for-all-voters)";

@@ -2,6 +2,7 @@ package io.raftlessons.membership;
 
 import io.raftlessons.core.Electorate;
 import io.raftlessons.core.Gate;
+import io.raftlessons.core.LogView;
 import io.raftlessons.core.RaftConfig;
 import io.raftlessons.core.Step;
 import io.raftlessons.election.Election;
@@ -29,6 +30,7 @@ import java.util.Set;
  */
 @Internal
 public final class CautiousElection implements Election {
+  private final LogView log;
   private final Electorate electorate;
   private final Doubt doubt;
   private final VoterPoll poll;
@@ -46,6 +48,7 @@ public final class CautiousElection implements Election {
       Gate gate,
       DoubtRule rule,
       Host host) {
+    log = stored.log();
     this.electorate = electorate;
     doubt = new Doubt(stored.log(), stored.hardState(), rule.mark(), host.loop("io")::execute);
     poll = new VoterPoll(stored.log(), electorate);
@@ -105,9 +108,16 @@ public final class CautiousElection implements Election {
     } else if (message.hasRequestVote() && doubt.isCopy() && !isUnanimous(message)) {
       // The original may have acknowledged entries that only a silent voter still has.
       election.refuse(step, message);
+    } else if (VoterPoll.isRequest(message) && isUnrecoveredAndAheadOf(message)) {
+      // The entry of its recovery makes the candidate's log seem newer than this one.
+      election.refuse(step, message);
     } else {
       election.onMessage(step, message);
     }
+  }
+
+  private boolean isUnrecoveredAndAheadOf(Envelope request) {
+    return !doubt.followsRecovery() && Bootstrap.isAheadOfRecovered(log, request.getPreVote());
   }
 
   private void countAnswer(Step step, Envelope answer) {

@@ -141,7 +141,7 @@ final class RecoveryLossCheck {
                   + message.getFrom()
                   + " may be an old copy. "
                   + RefusalAdvice.TWO_SIDES);
-        } else if (index <= log.lastIndex() && isBeforeRecovery(index, message.getTerm())) {
+        } else if (mayHaveWritesFrom(index) && isBeforeRecovery(index, message.getTerm())) {
           LOG.warn(
               "{} drops its entries {} to {}, because the leader {} was recovered without them."
                   + " They may contain acknowledged writes. {}",
@@ -154,6 +154,12 @@ final class RecoveryLossCheck {
         return;
       }
     }
+  }
+
+  /** Returns whether the log has more than the entry of its own recovery from this index on. */
+  private boolean mayHaveWritesFrom(long index) {
+    boolean isOwnRecovery = index == recoveredIndex && index == history.latestIndex();
+    return index < log.lastIndex() || (index == log.lastIndex() && !isOwnRecovery);
   }
 
   private void checkSnapshot(Step step, Envelope message) {

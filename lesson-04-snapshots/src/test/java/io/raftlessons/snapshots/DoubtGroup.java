@@ -131,8 +131,13 @@ final class DoubtGroup {
 
   /** Recovers stopped servers. Only the commands that one of them has applied must remain. */
   void recover(List<String> survivors) {
-    world.note("the operator recovers " + survivors);
-    for (String id : survivors) {
+    recover(survivors, survivors);
+  }
+
+  /** Recovers some of the survivors, with a configuration that lists them all. */
+  void recover(List<String> recovered, List<String> survivors) {
+    world.note("the operator recovers " + recovered);
+    for (String id : recovered) {
       Directory own = directories.get(id);
       try {
         Raft.recoverCluster(own.stable, own.log, own.snapshots, Configurations.ofVoters(survivors));

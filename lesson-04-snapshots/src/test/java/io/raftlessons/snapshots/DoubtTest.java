@@ -82,6 +82,55 @@ class DoubtTest {
   }
 
   @Test
+  void survivorsWaitForUnrecoveredOneWithWritesOfLaterTerm() {
+    putBackOldCopyOfB();
+
+    assertGroupWaitsForRecoveryOf("a");
+  }
+
+  @Test
+  void survivorsWaitForUnrecoveredOneWithLongerLog() {
+    found();
+    String leader = group.leaders().getFirst();
+    allBut(leader).forEach(world::crash);
+    group.run(100);
+    group.stopAll();
+
+    assertGroupWaitsForRecoveryOf(leader);
+  }
+
+  private void assertGroupWaitsForRecoveryOf(String forgotten) {
+    group.recover(allBut(forgotten), ALL);
+    start("a", "b", "c");
+    assertNoLeaderForLong();
+
+    group.stopAll();
+    group.recover(List.of(forgotten), ALL);
+    try (CapturedLog losses =
+        new CapturedLog("io.raftlessons.membership.RecoveryLossCheck")
+            .muted()
+            .atLevel(Level.WARN)) {
+      start("a", "b", "c");
+      group.awaitWrite(ALL);
+      assertThat(losses.warnings()).isEmpty();
+    }
+  }
+
+  private static List<String> allBut(String id) {
+    return ALL.stream().filter(other -> !other.equals(id)).toList();
+  }
+
+  @Test
+  void unrecoveredSurvivorWithFewerWritesFollows() {
+    found();
+    writeWithoutC();
+    group.recover(List.of("a", "b"), ALL);
+    start("a", "b", "c");
+
+    group.awaitWrite(ALL);
+  }
+
+  @Test
   void secondRecoveryWithoutLostSurvivorKeepsTheMostCompleteLog() {
     found();
     writeWithoutC();
@@ -112,6 +161,22 @@ class DoubtTest {
         .allMatch(line -> line.contains("3 of the 3 voters") && line.contains("a does not answer"))
         .allMatch(line -> line.contains("stop b, delete only the file 'mark'"));
 
+    start("a");
+    group.awaitWrite(ALL);
+  }
+
+  @Test
+  void voterOnEmptyDiskDoesNotEndTheWaitOfOldCopy() {
+    putBackOldCopyOfB();
+    Directory real = group.directories.get("a");
+    group.directories.put("a", new Directory());
+    start("a", "b", "c");
+
+    assertNoLeaderForLong();
+    assertThat(log.warnings()).hasSize(2).allMatch(line -> line.contains("a does not count"));
+
+    world.crash("a");
+    group.directories.put("a", real);
     start("a");
     group.awaitWrite(ALL);
   }
