@@ -17,8 +17,8 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The file that tells commands how to reach the launcher of a data directory. Only its owner can
- * read it, because anyone who can read it can control the cluster.
+ * The file that tells commands how to reach the launcher of a data directory. It is one of the
+ * {@link PrivateFiles}, because anyone who can read it can control the cluster.
  *
  * @param token 64 hexadecimal digits, new at every start
  * @param pid process id of the launcher

@@ -71,7 +71,7 @@ final class NodeCommand {
       arguments.add(NodeMain.BOOTSTRAP);
     }
     String classPath = System.getProperty("java.class.path");
-    List<String> options = new ArrayList<>();
+    List<String> options = new ArrayList<>(List.of(crashReportOption(config)));
     if (parts.classes().isPresent()) {
       classPath = parts.classes().get() + File.pathSeparator + classPath;
       arguments.add(NodeMain.MINE + "=" + parts.numbers());
@@ -88,6 +88,15 @@ final class NodeCommand {
     command.command().addAll(0, List.of("/bin/sh", "-c", UNINTERRUPTED, "sh"));
     command.environment().putAll(config.environmentOf(node));
     return command;
+  }
+
+  /**
+   * Returns the option that puts the JVM's crash report among the private logs. The report quotes
+   * the node's memory, and the account's group could read it in the working directory.
+   */
+  static String crashReportOption(ClusterConfig config) {
+    Path logs = new ClusterDirectory(config.dataDirectory()).logs();
+    return "-XX:ErrorFile=" + Path.of(logs.toString().replace("%", "%%"), "hs_err_pid%p.log");
   }
 
   /** Returns the options for the JVM of a node that has a machine to itself. */

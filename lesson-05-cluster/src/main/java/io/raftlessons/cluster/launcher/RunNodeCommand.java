@@ -57,6 +57,8 @@ final class RunNodeCommand extends BaseCommand {
     if (printJvmOptions) {
       List<String> options =
           container ? NodeCommand.containerJvmOptions(config) : NodeCommand.jvmOptions(config);
+      // The scripts split the other options at spaces, which a path may contain.
+      out().println(NodeCommand.crashReportOption(config));
       out().println(String.join(" ", options));
       return 0;
     }

@@ -197,6 +197,18 @@ class ClusterCommandTest {
   }
 
   @Test
+  void scriptPassesThePlaceOfTheCrashReportAsOneArgument() throws Exception {
+    String java =
+        """
+        case "$*" in
+          *--print-jvm-options) echo '-XX:ErrorFile=/my data/report'; echo '-Xmx1g' ;;
+          *) printf '%s\\n' "$@" ;;
+        esac\
+        """;
+    assertThat(runPackagedNode(java)).startsWith("-XX:ErrorFile=/my data/report", "-Xmx1g");
+  }
+
+  @Test
   void scriptOfAPackageUsesTheClassArchiveInTheCacheOfTheUser() throws Exception {
     Path directory =
         Path.of(temporary + "/my cache/raft-lessons" + temporary.toRealPath() + "/package");
@@ -215,7 +227,9 @@ class ClusterCommandTest {
     Path file = temporary.resolve("cluster.properties");
     Files.writeString(file, "heap = 1g\njvm-options = -XX:+UseG1GC -Da=b");
     Result result = cluster.run("node", "--config=" + file, "--print-jvm-options");
-    assertThat(result.out().strip())
+    List<String> lines = result.out().lines().toList();
+    assertThat(lines).hasSize(2).first().asString().startsWith("-XX:ErrorFile=");
+    assertThat(lines.getLast())
         .startsWith("-Xmx1g ")
         .endsWith(" -XX:+UseG1GC -Da=b")
         .doesNotContain("SerialGC"); // the JVM refuses to start with two collectors

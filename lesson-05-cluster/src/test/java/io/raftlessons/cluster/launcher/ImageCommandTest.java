@@ -80,6 +80,14 @@ class ImageCommandTest {
   }
 
   @Test
+  void crashReportGoesToADataDirectoryWithASpaceInItsName() throws Exception {
+    Run run = run(Map.of("RAFT_DATA_DIR", root.resolve("my data").toString()), "node");
+    assertThat(run.lines())
+        .containsOnlyOnce("-XX:ErrorFile=" + root.resolve("my data/logs/hs_err_pid%p.log"));
+    assertThat(run.code()).isZero();
+  }
+
+  @Test
   void invalidHeapIsReportedAndStartsNoNode() throws Exception {
     Run run = run(Map.of("RAFT_HEAP", "lots"), "node");
     assertThat(run.lines())

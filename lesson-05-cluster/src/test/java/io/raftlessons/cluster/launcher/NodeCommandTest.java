@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.ConfigLoader;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,19 @@ class NodeCommandTest {
     assertThat(command.stream().filter(option -> option.contains("TieredStopAtLevel")))
         .last()
         .isEqualTo("-XX:TieredStopAtLevel=4");
+  }
+
+  @Test
+  void crashReportGoesToTheLogsUnlessTheUserNamesAnotherPlace() {
+    ClusterConfig config =
+        ConfigLoader.load(Map.of("data", "100%p", "jvm-options", "-XX:ErrorFile=mine"), Map.of());
+    assertThat(
+            NodeCommand.node(
+                    config, 1, 3, false, StudentParts.NONE, ClassArchive.ofThisProgram(false))
+                .command())
+        .containsSubsequence(
+            "-XX:ErrorFile=" + Path.of("100%%p", "logs", "hs_err_pid%p.log").toAbsolutePath(),
+            "-XX:ErrorFile=mine");
   }
 
   @Test
