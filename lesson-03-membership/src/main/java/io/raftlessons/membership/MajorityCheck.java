@@ -158,6 +158,11 @@ public final class MajorityCheck {
     return problem.isEmpty() ? Optional.empty() : Optional.of(new Absence(problem, true));
   }
 
+  /** Returns whether the leader has appended the entry at this index after the request. */
+  boolean isNewerThanRequest(long index) {
+    return index > lastOldIndex;
+  }
+
   /** Appends the entry by which the members prove to be reachable, unless it is on its way. */
   public void probe() {
     // A leader refuses entries while it is overloaded, or while it transfers its leadership.

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class MajorityGuard {
   private static final int MOST_WAITING = 64;
+  private static final String NOT_PROBED =
+      "the leader took no new entry in time, so it could not check the voters. Repeat the call"
+          + " when the group takes writes again";
 
   /**
    * A call of a program.
@@ -134,7 +137,9 @@ final class MajorityGuard {
     } else if (poll.isHopeless()) {
       refuse(step, request, Reason.INVALID, explain(request, problem.get(), poll));
     } else if (step.now() >= request.deadline()) {
-      refuse(step, request, Reason.TIMEOUT, explain(request, problem.get(), poll));
+      boolean hasProbed = check.isNewerThanRequest(replica.indexes().lastLogIndex());
+      String why = hasProbed ? explain(request, problem.get(), poll) : NOT_PROBED;
+      refuse(step, request, Reason.TIMEOUT, why);
     } else {
       check.probe();
       return false;

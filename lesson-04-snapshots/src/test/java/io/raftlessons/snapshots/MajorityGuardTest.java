@@ -12,6 +12,7 @@ import io.raftlessons.membership.MembershipEffect.Reason;
 import io.raftlessons.membership.MembershipException;
 import io.raftlessons.replication.RaftException;
 import io.raftlessons.runtime.PeerIdentity;
+import io.raftlessons.wire.Envelope;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -117,6 +118,19 @@ class MajorityGuardTest {
     assertThat(patient).isNotDone();
     group.hungDisks.clear();
     assertMade(patient);
+  }
+
+  @Test
+  void leaderThatTakesNoEntriesDoesNotBlameItsVoters() throws IOException {
+    start(3);
+    group.lost = Envelope::hasTimeoutNow;
+    leader.leadershipTransferToServer(live);
+
+    var removal = leader.removeServer(last, 0, Duration.ofMillis(50));
+
+    assertThatThrownBy(() -> group.await(removal))
+        .hasMessageContaining("the leader took no new entry in time")
+        .hasMessageNotContaining("missing voters");
   }
 
   @Test
