@@ -12,6 +12,7 @@ import io.raftlessons.cluster.services.wire.ServiceReply.Status;
 import io.raftlessons.cluster.services.wire.Usage;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -53,7 +54,7 @@ public final class ServiceMachines {
   private volatile boolean hasDeployments;
 
   /** {@code SERVICE/HANDLER} of the calls that waited for the workflows' room after that batch. */
-  private volatile Set<String> waitingHandlers = Set.of();
+  private volatile Set<String> waitingHandlers = Collections.emptySortedSet();
 
   private volatile StartedWorkflows startedWorkflows = StartedWorkflows.NONE;
 
