@@ -15,8 +15,8 @@ import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
@@ -189,13 +189,13 @@ class AdminHttpTest {
   }
 
   @Test
-  void downloadThatCannotBeWrittenFailsWithAnErrorOfTheFile(@TempDir Path directory) {
+  void downloadIntoAMissingDirectoryFailsWithTheNameOfThatDirectory(@TempDir Path directory) {
     answer(200, "a backup");
     Path file = directory.resolve("missing/part");
     assertThatThrownBy(() -> http.download(uri("/"), file, LIMIT, LIMIT).join())
         .cause()
-        .isInstanceOf(FileSystemException.class)
-        .hasMessageContaining(file.toString());
+        .isInstanceOf(NoSuchFileException.class)
+        .hasMessage(file.getParent().toString());
   }
 
   @Test
