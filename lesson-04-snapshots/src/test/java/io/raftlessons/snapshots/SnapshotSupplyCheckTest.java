@@ -7,7 +7,10 @@ import io.raftlessons.core.Role;
 import io.raftlessons.core.Step;
 import io.raftlessons.snapshots.SnapshotEffect.TakeAnother;
 import io.raftlessons.wire.SnapshotMeta;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** Tests a leader of four voters that cannot read the snapshot for s2. */
@@ -20,6 +23,38 @@ class SnapshotSupplyCheckTest {
     failReads(3, List.of("s3"));
     reportThatReplacementAwaitsCommit();
     assertThat(f.core.role()).isEqualTo(Role.FOLLOWER);
+  }
+
+  @Test
+  void leaderStepsDownIfAFailedReadBackPreventsTheReplacement() throws IOException {
+    ManualCluster group = ManualCluster.running(4);
+    TreeSet<String> unreadable = new TreeSet<>();
+    for (String id : CoreFixture.servers(4)) {
+      ThrowingStore.Hook hook =
+          method -> {
+            if (method.equals("open") && unreadable.contains(id)) {
+              throw new IOException("on purpose");
+            }
+          };
+      group.stores(id).snapshots = new ThrowingStore(group.stores(id).snapshots, hook);
+      group.start(id);
+    }
+    group.run(2_000);
+    Raft leader = group.leader();
+    List<String> followers = new ArrayList<>(CoreFixture.servers(4));
+    followers.remove(leader.id());
+    group.cutOff.add(followers.getFirst());
+    for (int i = 1; i <= 3; i++) {
+      group.write(i, i);
+      group.await(leader.snapshot());
+    }
+    unreadable.add(leader.id());
+    group.cutOff.clear();
+    group.cutOff.add(followers.getLast());
+
+    group.run(10_000);
+    assertThat(group.leader()).isNotSameAs(leader);
+    group.write(4, 4);
   }
 
   @Test
