@@ -38,7 +38,9 @@ final class WaitNotice {
   void printIfNoOutput(PrintWriter err) {
     if (!hasOutput) {
       err.println(
-          "waiting: this command has no result yet. 'cluster logs N' shows what a node is doing. If you have suspended 'cluster up' with Ctrl-Z, type 'fg' in its terminal");
+          "waiting: this command has no result yet. A node's log shows what the node is doing"
+              + " (for 'cluster up', run 'cluster logs N'). If you have suspended 'cluster up' with"
+              + " Ctrl-Z, type 'fg' in its terminal");
     }
   }
 }
